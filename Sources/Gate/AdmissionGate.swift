@@ -125,6 +125,10 @@ package final class AdmissionGate: ReadingGate, @unchecked Sendable {
 
     package func noteFutureTime() { hasFutureTimes = true }
 
+    package func hasFixedTime(_ reading: Reading, receivedAt: Instant) -> Bool {
+        book.hasFixedTime(reading, receivedAt: receivedAt)
+    }
+
     /// Records the series as known once the node has accepted their readings.
     func admit(_ series: [Series]) {
         if newCount > 0 { admission.admit(series) }

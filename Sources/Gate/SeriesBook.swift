@@ -10,6 +10,7 @@ final class SeriesBook: Sendable {
     private static let compareEvery: UInt64 = 60_000_000_000
 
     private let state = Mutex((announcements: Announcements(), comparedAt: AdmissionControl.now))
+    private let fixedTimes = Mutex(FixedTimes())
     private let changes = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
     private let limits: @Sendable () -> LimitIndex
 
@@ -24,6 +25,10 @@ final class SeriesBook: Sendable {
             }
             return state.announcements.place(sample, names, exists: exists, limits: limits)
         }
+    }
+
+    func hasFixedTime(_ reading: Reading, receivedAt: Instant) -> Bool {
+        fixedTimes.withLock { $0.take(reading, receivedAt: receivedAt) }
     }
 
     func announce(_ entries: [NameEntry]) {

@@ -66,10 +66,29 @@ import Testing
         #expect(stored == ["d t=4.5", "d t.state=\(word)", "d t=4.6", "d t.state=ok"])
     }
 
-    @Test(arguments: [("8988228066612345671", 1), (#""8988228066612345671""#, 0), ("71234561", 0)])
-    func aDeviceIDThatLosesDigitsGetsAWarning(id: String, count: Int) async throws {
-        try await ask(.post, "/ingest/json", #"{"device_id":\#(id),"t":4}"#)
-        #expect(stored.count == 1 && listed(.warning).count == count)
+    @Test(arguments: [false, true]) func longNumbersNameDifferentDevices(wasStored: Bool) async throws {
+        let (ids, rounded) = (["8988228066612345671", "8988228066612345672"], "8.988228066612346e+18")
+        if wasStored { try await ask(.post, "/ingest/json", #"{"device_id":"\#(rounded)","t":4}"#) }
+        for id in ids + ids { try await ask(.post, "/ingest/json", #"{"device_id":\#(id),"t":4}"#) }
+        let names = [wasStored ? rounded : ids[0], ids[1]]
+        #expect(stored.suffix(4) == (names + names).map { "\($0) t=4.0" })
+    }
+
+    @Test func aTimeThatStandsStillGivesWayToTheReceipt() throws {
+        let messages: [(stated: Int64, value: Int, received: Int64)] = [
+            (0, 1, 100), (0, 2, 101), (0, 2, 110), (0, 3, 120), (0, 3, 130), (135, 4, 140),
+        ]
+        let base: Int64 = 1_797_628_700
+        let parsed = try messages.map { stated, value, received in
+            let now = Instant(microseconds: (base + received) * 1_000_000)
+            return try Array(#"{"a":{"value":\#(value),"time":\#(base + stated)}}"#.utf8).withUnsafeBytes {
+                try WebhookParser(.json, device: "d").parse(
+                    $0, receivedAt: now, through: api.sink.gate(of: .anonymous, rating: .nothing)
+                ) { now }
+            }
+        }
+        #expect(parsed.map { $0.batch[0].time.microseconds / 1_000_000 - base } == [0, 0, 0, 120, 130, 135])
+        #expect(parsed.map { $0.unstored.entries.count { $0.outcome == .warning } } == [0, 0, 0, 1, 1, 0])
     }
 
     @Test func offContinuesASwitchButIsNoTemperature() async throws {

@@ -61,11 +61,23 @@ struct PayloadNotesTests {
         #expect(try homes(payload, existing: ["data.0.a", "a"]) == ["a"])
     }
 
+    @Test(arguments: ["id", "serial"], ["", #","ts":@"#])
+    func longNumbersNameDifferentSensors(key: String, time: String) throws {
+        func list(_ ends: Int...) -> String {
+            let entries = ends.map { #"{"\#(key)":898822806661234567\#($0),"e":7\#(time)}"# }
+            return #"{"m":[\#(entries.joined(separator: ","))]}"#
+        }
+        let found = try homes(list(1), list(2), list(2, 1))
+        try #require(found.count == 4)
+        #expect(found[0] != found[1] && found[2...] == [found[1], found[0]])
+    }
+
     @Test(arguments: [
-        (#""id":8988228066612345671"#, true), (#""serial":8988228066612345671,"ts":@"#, true),
-        (#""id":"8988228066612345671""#, false), (#""id":71234561"#, false), (#""v":1,"t":1000000000"#, true),
+        (#""v":1,"t":1000000000"#, true), (#""v":1,"t":1900000000"#, true), (#""v":1,"t":21"#, false),
+        (#""v":1,"t":"1970-01-01T00:00:04Z""#, true), (#""v":1,"t":"2026-12-18T22:12:00""#, true),
+        (#""v":1,"t":"2026-12-17T21:20:00""#, true), (#""v":1,"t":"2026-12-18T22:19:58""#, false),
     ])
-    func aRoundedIDOrAnOldTimeGivesAWarning(members: String, warns: Bool) throws {
+    func anIgnoredDateGivesAWarning(members: String, warns: Bool) throws {
         let entries = try read(#"{"m":[{\#(members),"e":1}]}"#).values.unstored.entries
         #expect(entries.contains { $0.outcome == .warning } == warns)
     }

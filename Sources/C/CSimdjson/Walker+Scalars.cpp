@@ -217,6 +217,8 @@ bool Walker::number(starling_json_value &value) {
     const double number = to_double(start, decimal);
     value.kind = std::isfinite(number) ? starling_json_kind_number : starling_json_kind_infinite;
     value.number = number;
+    value.text = start;
+    value.text_count = uint32_t(decimal.end - start);
     ++next_;
     return true;
 }

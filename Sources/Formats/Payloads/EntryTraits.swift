@@ -71,26 +71,21 @@ struct EntryTraits {
 
     static func sensor(of entry: JSONTree) -> String? { sensorKeys.lazy.compactMap { entry[$0]?.shown }.first }
 
-    /// A number that tells the entry from others, but is so long that parsing has lost its last digits.
-    static func roundedID(of entry: JSONTree) -> JSONTree? {
-        entry.members.first { member in
-            member.value.isRounded && roles[plain(member.key)] != nil && !textKeys.contains(plain(member.key))
-        }?.value
-    }
-
     private static func plain(_ key: String) -> String { key.lowercased().filter { $0 != "_" } }
 
     /// - Parameter isNamed: Whether the entry's metrics are named after its `sensor`.
     init(_ entry: JSONTree, isNamed: Bool) {
         let members = entry.members.map {
-            (key: $0.key, plain: Self.plain($0.key), value: $0.value)
+            (key: $0.key, plain: Self.plain($0.key), value: $0.value, digits: $0.digits)
         }
         isBare = members.contains { $0.plain.hasSuffix("value") || Self.bareKeys.contains($0.plain) }
         let first = Self.sensorKeys.first { entry[$0]?.shown != nil }
         // A tracker's scan for networks has other addresses each time.
         if first == nil, members.count == 2, entry["rssi"] != nil { return }
-        for (key, plain, value) in members.filter({ Self.roles[$0.plain] != nil }).sorted(by: { $0.key < $1.key }) {
-            guard var role = Self.roles[plain], var text = value.shown, !text.isEmpty,
+        for (key, plain, value, digits) in members.filter({ Self.roles[$0.plain] != nil }).sorted(by: {
+            $0.key < $1.key
+        }) {
+            guard var role = Self.roles[plain], var text = digits ?? value.shown, !text.isEmpty,
                 value.text != nil || !Self.textKeys.contains(plain), isBare || role != .counter
             else { continue }
             if key == first, role != .channel, role != .type { role = .name }

@@ -29,9 +29,6 @@ extension JSONTree {
         return number.isFinite ? number : nil
     }
 
-    /// Whether it is a number so long that parsing may have lost its last digits.
-    var isRounded: Bool { if case .number(let number) = self { number.ulp > 1 } else { false } }
-
     /// A number, also in quotes.
     package var number: Double? { if case .number(let number) = self { number } else { text.flatMap(Self.decimal) } }
 

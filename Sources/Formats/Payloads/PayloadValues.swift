@@ -12,6 +12,8 @@ package struct PayloadValues: Sendable {
     package var unstored = UnstoredList()
     /// Whether the payload's time is wrong, so that its samples have none.
     package var hasWrongTime = false
+    /// The times that only the name of a key has suggested. One may be that of an event, such as the last restart.
+    var guessedTimes: Set<Instant> = []
     /// The system within which the names of the devices are unique.
     package var origin: String?
 

@@ -105,24 +105,15 @@ struct PayloadWalk {
     }
 
     private mutating func dated(_ spot: Spot, by notes: ObjectNotes) -> Spot {
-        guard notes.time != nil || notes.isTooOld, isFreeForm(spot) else { return spot }
+        guard notes.time != nil || notes.doubt != nil, isFreeForm(spot) else { return spot }
         var spot = spot
-        spot.time = notes.time ?? spot.time
-        if notes.isTooOld {
-            let reason = "has a time more than \(ObjectNotes.ageDaysMax) days ago, which is ignored: check the clock"
-            leave(.warning, .null, at: spot, reason)
-        }
+        if let time = notes.time, exchange(&spot.time, with: time) != time { values.guessedTimes.insert(time) }
+        if let doubt = notes.doubt, !values.hasWrongTime { leave(.warning, .null, at: spot, doubt) }
         return spot
-    }
-
-    private mutating func warnOfRoundedIDs(in items: [JSONTree], at list: Spot) {
-        guard let id = items.lazy.compactMap(EntryTraits.roundedID).first, isFreeForm(list) else { return }
-        leave(.warning, id, at: list, "has an id too long for a number, so sensors may mix: send it in quotes")
     }
 
     /// The order of the entries may change from one message to the next, and others may come between them.
     private mutating func visit(list items: [JSONTree], at spot: Spot) {
-        warnOfRoundedIDs(in: items, at: spot)
         let notes = items.map { ObjectNotes($0, receivedAt: receivedAt) }
         var entries = ListEntries(items, times: isFreeForm(spot) ? notes.map(\.time) : [])
         let nested = items.flatMap { item -> [JSONTree] in if case .array(let inner) = item { inner } else { [] } }
@@ -176,7 +167,6 @@ struct PayloadWalk {
     /// Only entries of one time show that they are different sensors.
     /// - Parameter wasList: Whether release 0.3 named the values by their positions.
     private mutating func visit(log items: [JSONTree], at spot: Spot, wasList: Bool = false) {
-        warnOfRoundedIDs(in: items, at: spot)
         let time = ObjectNotes.statedTime
         var moments = Dictionary(grouping: items, by: time).mapValues {
             (entries: ListEntries($0, isLog: true), next: 0)

@@ -23,7 +23,7 @@ package struct SampleWriter {
         while let device = rest.first?.series.device {
             let own = rest.prefix { $0.series.device == device }
             rest = rest.dropFirst(own.count)
-            if let reason = collector.refusal(of: device, formerly: nil, readings: own.count) {
+            if let reason = collector.refusal(of: device, formerly: own.first?.former?.device, readings: own.count) {
                 collector.noteRefusal(at: index)
                 collector.reject(index, "device_id", reason: reason, readings: own.count, of: device)
                 continue
@@ -32,14 +32,24 @@ package struct SampleWriter {
             var time: Instant??
             for sample in own {
                 guard let (series, placement) = collector.place(sample, index: index, field: "type") else { continue }
-                if exchange(&time, with: .some(sample.time)) != .some(sample.time) {
-                    collector.beginMessage(at: sample.time)
-                }
+                let measured = checked(sample.time, of: placement, among: values.guessedTimes)
+                if exchange(&time, with: .some(measured)) != .some(measured) { collector.beginMessage(at: measured) }
                 collector.append(placement.value, to: series)
                 heard(sample, placement.series)
                 if let words = placement.words { endState(of: words) }
             }
         }
+    }
+
+    /// - Returns: nil for the time of receipt.
+    private mutating func checked(_ time: Instant?, of placement: Placement, among guessed: Set<Instant>) -> Instant? {
+        guard let time, guessed.contains(time) else { return time }
+        let reading = Reading(series: placement.series, time: time, value: placement.value)
+        guard collector.gate.hasFixedTime(reading, receivedAt: collector.receivedAt) else { return time }
+        let reason = "changes while its time stands still, so it gets the time of receipt: check the clock"
+        collector.unstored.add(
+            Rejection(.warning, of: reading.series.device, field: reading.series.metric.text, reason: reason))
+        return nil
     }
 
     /// Without this reading, a word such as `error` would hold, and keep its alarm, after the sensor has recovered.

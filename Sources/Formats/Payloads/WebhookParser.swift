@@ -73,9 +73,11 @@ package struct WebhookParser: Sendable {
         let sender = Sender(form, device: name)
         var values = PayloadValues(payload, from: sender, receivedAt: receivedAt)
         values.origin = sender.origin(of: payload)
-        if let key = Self.deviceKeys.first(where: { message[$0]?.isRounded == true && message[$0]?.shown == name }) {
-            let reason = "is too long for a number, so devices may mix: send it in quotes"
-            values.unstored.add(Rejection(.warning, of: device, field: key, reason: reason))
+        // Release 0.3 named such a device by the rounded number.
+        if let former = message.members.first(where: { $0.digits == name })?.value.shown.flatMap({ DeviceID($0) }) {
+            for (place, sample) in values.samples.enumerated() {
+                values.samples[place].former = Series(device: former, metric: sample.series.metric)
+            }
         }
         // A station's clock may be unset until it has reached its time server, and it reads no answer.
         if values.hasWrongTime, kind != .ecowitt, !values.samples.isEmpty {
@@ -97,7 +99,8 @@ package struct WebhookParser: Sendable {
             guard let key = Self.deviceKeys.first(where: { message[$0]?.shown != nil }) else {
                 return (device, message)
             }
-            return (message[key]?.shown, .object(message.members.filter { $0.key != key }))
+            let digits = message.members.last { $0.key == key }?.digits
+            return (digits ?? message[key]?.shown, .object(message.members.filter { $0.key != key }))
         }
     }
 }

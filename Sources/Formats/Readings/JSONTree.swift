@@ -5,6 +5,8 @@ package enum JSONTree: Hashable, Sendable {
     package struct Member: Hashable, Sendable {
         package let key: String
         package let value: JSONTree
+        /// A number as it was written, if `value` may lack its last digits. Long ids differ only in those.
+        fileprivate(set) var digits: String?
 
         package init(key: String, value: JSONTree) {
             self.key = key
@@ -22,7 +24,7 @@ package enum JSONTree: Hashable, Sendable {
 
     private static let pool = ParserPool()
 
-    /// A value takes some 70 bytes here but as few as two in the text, so their number has a limit of its own.
+    /// A value takes some 90 bytes here but as few as two in the text, so their number has a limit of its own.
     static let valuesMax = 1_500_000
 
     enum Refusal: Error { case notJSON, tooManyValues }
@@ -76,20 +78,25 @@ struct JSONTreeBuilder {
             guard let (key, isObject, members) = open.popLast() else { return }
             append(isObject ? .object(members) : .array(members.map(\.value)), as: key)
         case .boolean: append(.boolean(value.number != 0), as: key)
-        case .number: append(.number(value.number), as: key)
+        case .number: append(.number(value.number), as: key, digits: value.number.ulp > 1 ? value.written : nil)
         case .text: append(.text(value.string), as: key)
         case .null, .infinite, .not_finite, .broken_text: append(.null, as: key)
         }
     }
 
-    private mutating func append(_ value: JSONTree, as key: String) {
-        if open.isEmpty { root = value } else { open[open.count - 1].members.append(.init(key: key, value: value)) }
+    private mutating func append(_ value: JSONTree, as key: String, digits: String? = nil) {
+        guard !open.isEmpty else { return root = value }
+        var member = JSONTree.Member(key: key, value: value)
+        member.digits = digits
+        open[open.count - 1].members.append(member)
     }
 }
 
 extension starling_json_value {
     /// Empty unless the value is a text.
-    var string: String {
-        kind == .text ? String(decoding: UnsafeBufferPointer(start: text, count: Int(text_count)), as: UTF8.self) : ""
+    var string: String { kind == .text ? written : "" }
+
+    fileprivate var written: String {
+        String(decoding: UnsafeBufferPointer(start: text, count: Int(text_count)), as: UTF8.self)
     }
 }

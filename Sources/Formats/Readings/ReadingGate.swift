@@ -14,6 +14,8 @@ package protocol ReadingGate {
     var noRoom: String { get }
     /// Called for each time that is refused for being ahead of the node's clock.
     func noteFutureTime()
+    /// Whether the series has long given this time, with another value. Called only for a time that was guessed.
+    func hasFixedTime(_ reading: Reading, receivedAt: Instant) -> Bool
     /// Decides where a sample goes, and keeps what it says about its series.
     /// - Parameter take: Called with the series of a sample that is to be stored. Returns whether it has room.
     func place(_ sample: Sample, take: (Series) -> Bool) -> Placement
@@ -21,6 +23,7 @@ package protocol ReadingGate {
 
 extension ReadingGate {
     package func noteFutureTime() {}
+    package func hasFixedTime(_ reading: Reading, receivedAt: Instant) -> Bool { false }
 
     /// A gate that knows no series takes every sample as it is.
     package func place(_ sample: Sample, take: (Series) -> Bool) -> Placement {

@@ -67,7 +67,7 @@ typedef enum __attribute__((enum_extensibility(closed))) starling_json_fault : u
 } starling_json_fault;
 
 typedef struct {
-    /// Unescaped UTF-8, set for the kind `text`. Valid until `visit` returns.
+    /// Unescaped UTF-8 for the kind `text`; a `number` as it was written. Valid until `visit` returns.
     const uint8_t *text;
     /// Set for the kinds `number` and `not_finite`.
     double number;

@@ -1,0 +1,34 @@
+package import Telemetry
+
+/// Finds the series whose values change while the time beside them stays, so that it cannot be the time of measuring.
+package struct FixedTimes: Sendable {
+    private struct Last {
+        let time: Instant
+        let since: Instant
+        var value: Double
+        var isFixed = false
+    }
+
+    /// Maximum number of series in each of the two generations.
+    private static let seriesMax = 100_000
+    /// A clock that counts whole seconds gives one time to values that arrive within so many microseconds.
+    private static let tickMax: Int64 = 2_000_000
+
+    private var recent: [Series: Last] = [:]
+    private var older: [Series: Last] = [:]
+
+    package init() {}
+
+    /// - Returns: Whether the reading's time is fixed.
+    package mutating func take(_ reading: Reading, receivedAt: Instant) -> Bool {
+        let known = (recent[reading.series] ?? older[reading.series]).flatMap { $0.time == reading.time ? $0 : nil }
+        var last = known ?? Last(time: reading.time, since: receivedAt, value: reading.value)
+        if last.value != reading.value, receivedAt.microseconds(since: last.since) > Self.tickMax {
+            last.isFixed = true
+        }
+        last.value = reading.value
+        if recent.count >= Self.seriesMax { older = exchange(&recent, with: [:]) }
+        recent[reading.series] = last
+        return last.isFixed
+    }
+}
