@@ -43,6 +43,15 @@ struct JournalTrailTests {
         #expect(counts == [0, count])
     }
 
+    @Test func aRefusedEntryStaysAndLetsOthersPass() {
+        var trail = written()
+        trail.note(entry(.note), at: minute(2))
+        _ = trail.due(in: flock, since: minute(3), at: minute(3))
+        trail.postpone()
+        let due = trail.due(in: flock, since: minute(3), at: minute(99))
+        #expect(due.map(\.kind) == [.note, .strike])
+    }
+
     @Test func theStoreOfAnotherFlockGetsNothing() {
         var trail = written()
         let due = trail.due(in: FlockID(high: 3, low: 4), since: minute(3), at: minute(3))

@@ -25,8 +25,12 @@ package actor JournalGuard {
 
     /// Call this after the node has repeated lost deletions. Calls must not overlap.
     func look(in flock: FlockID, since: Instant) async {
+        var deleted: [Slot: [Tombstone]] = [:]
         for entry in trail.due(in: flock, since: since, at: folder.time) {
-            guard (try? await write(again: entry)) != nil else { break }
+            guard (try? await write(again: entry, unless: &deleted)) == true else {
+                trail.postpone()
+                break
+            }
             trail.finish()
         }
         if saved.at.advanced(byMicroseconds: Self.savedEvery) <= folder.moment { save() }
@@ -38,12 +42,20 @@ package actor JournalGuard {
         saved = (trail, folder.moment)
     }
 
-    private func write(again entry: JournalEntry) async throws(StoreError) {
-        if let device = entry.device {
-            let deleted = try await store.tombstones(in: [Slot(of: device)], limit: Self.tombstonesMax)
-            if deleted.contains(where: { $0.device == device && entry.remark.at <= $0.time }) { return }
+    /// - Returns: false if the journal is full.
+    private func write(again entry: JournalEntry, unless deleted: inout [Slot: [Tombstone]]) async throws(StoreError)
+        -> Bool
+    {
+        if let device = entry.device, case let slot = Slot(of: device) {
+            if deleted[slot] == nil {
+                deleted[slot] = try await store.tombstones(in: [slot], limit: Self.tombstonesMax)
+            }
+            if deleted[slot, default: []].contains(where: { $0.device == device && entry.remark.at <= $0.time }) {
+                return true
+            }
         }
-        _ = try await store.add(entry)
+        let hasRoom = try await store.add(entry)
         if let withdrawal = entry.withdrawal { try await store.withdraw(entry.id, withdrawal) }
+        return hasRoom
     }
 }

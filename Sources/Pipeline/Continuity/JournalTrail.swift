@@ -41,6 +41,12 @@ struct JournalTrail: Equatable, Sendable {
 
     mutating func finish() { safeCount += 1 }
 
+    /// Lets the other entries pass the next one, which the store has not taken.
+    mutating func postpone() {
+        guard safeCount < writes.count else { return }
+        writes.append(writes.remove(at: writes.startIndex + safeCount))
+    }
+
     private mutating func drop(_ count: Int) {
         (writes, safeCount) = (writes.dropFirst(count), max(0, safeCount - count))
     }
@@ -112,7 +118,9 @@ extension ByteReader {
 
     fileprivate mutating func time() throws(FormatError) -> Instant { Instant(microseconds: try readInt64()) }
     private mutating func text() throws(FormatError) -> String { try readString("text", utf8CountMax: remaining) }
-    private mutating func textIfAny() throws(FormatError) -> String? { try readFlag() ? text() : nil }
+    private mutating func textIfAny() throws(FormatError) -> String? {
+        try readOptional { reader throws(FormatError) in try reader.text() }
+    }
 
     private mutating func remark() throws(FormatError) -> Alarm.Remark {
         try Alarm.Remark(by: text(), at: time(), note: text())
