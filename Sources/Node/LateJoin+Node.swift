@@ -24,14 +24,7 @@ extension LateJoin {
             deriver: deriver, names: { node.plantKeeper.names },
             read: { try await node.archive.history(of: $0, from: $1, to: .distantFuture, after: nil, limit: $2) },
             erase: { try await Self.erase($0, on: node) },
-            retract: {
-                let (call, peers) = (RetractionCall($0), node.peers)
-                if (try? await node.scoring.retract(call))?.isTrue == true { return true }
-                let answers = await peers.ask(peers.owners, within: Peers.timeout) {
-                    try await peers.scoring(of: $0).retract(call)
-                }
-                return answers.given.contains { $0.answer.isTrue }
-            },
+            retract: { await $0.send(to: node.scoring, or: node.peers) },
             mark: {
                 // The deriver logs or reports each reading within its own limits.
                 let count = await node.scoring.whenLocal { $0.deriving.queue.addedCount } ?? 0

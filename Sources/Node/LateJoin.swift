@@ -235,26 +235,13 @@ struct LateJoin: Sendable {
         guard !wrong.isEmpty else { return }
         var choice = ReadingChoice(series, keys: Set(wrong.map { ReadingChoice.Key(time: $0.time, value: $0.value) }))
         // The owner comes first, because after a crash only the stored results show what is left to do.
-        if let retraction = try await retraction(of: choice, added: added) {
+        if let retraction = try await Retraction.before(deleting: choice, added: added, in: page) {
             _ = await deriver.retrying { await retract(retraction) ? true : nil }
             try Task.checkCancellation()
             choice.includesLatest = retraction.remaining == nil
         }
         try await erase(choice)
         warn(series, Self.replaced, "\(choice.range.lowerBound)/\(choice.range.upperBound)")
-    }
-
-    /// - Returns: nil if a right result follows the wrong ones, or replaces the last of them.
-    private func retraction(of wrong: ReadingChoice, added: Reading?) async throws -> Retraction? {
-        let (series, from) = (wrong.series, wrong.range.lowerBound)
-        let through = wrong.range.upperBound.advanced(byMicroseconds: -1)
-        guard added?.time ?? .distantPast < through,
-            try await page(of: series, from: wrong.range.upperBound, limit: 1).isEmpty
-        else { return nil }
-        let stored = try await points(of: series, before: from) + page(of: series, from: from, limit: Self.pageMax)
-        var right = Set(stored.map { ReadingChoice.Key(time: $0.time, value: $0.value) }).subtracting(wrong.keys ?? [])
-        if let added { right.insert(ReadingChoice.Key(time: added.time, value: added.value)) }
-        return Retraction(of: series, through: through, remaining: right.max { $0.time < $1.time })
     }
 
     private func reportHole(in series: Series, at seam: DerivedSeam) async {

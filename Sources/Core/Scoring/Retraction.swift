@@ -2,20 +2,20 @@ package import Detection
 package import Ports
 package import Telemetry
 
-/// Takes back the newest results of a derived series, because a late operand leaves none in their place
-/// (docs/develop/decisions/0061).
+/// Takes back the newest readings of a series: those of an import that is undone, or results in whose place a late operand
+/// leaves none (docs/develop/decisions/0061).
 package struct Retraction: Hashable, Sendable {
     package let series: Series
     /// The time of the newest of them.
     package let through: Instant
-    /// The newest result that stays.
+    /// The newest reading that stays.
     package let remaining: ReadingChoice.Key?
 
     package init(of series: Series, through: Instant, remaining: ReadingChoice.Key?) {
         (self.series, self.through, self.remaining) = (series, through, remaining)
     }
 
-    /// Changes nothing if the series has a newer result by now.
+    /// Changes nothing if the series has a newer reading by now.
     /// - Returns: false if the slot does not have its states.
     package func apply(to slot: inout SlotCore, _ models: inout ModelRegistry) -> Bool {
         guard !slot.awaitsRows, var open = slot.takeOpen() else { return false }

@@ -84,19 +84,32 @@ struct JournalKeeper: JournalService {
         try await noteDeletion(
             of: choice.keys.map { "\($0.count) listed" } ?? "all", series, in: choice.range, by: name)
         try await deleteResults(of: choice, by: name)
-        let count = try await eraser.delete(choice, at: intake.receiptTime())
+        let count = try await erase(choice, isUndo: choice.keys != nil)
         await store.sweep(for: DeviceDesk.sweepOnDelete)
         return count
+    }
+
+    /// An undo also takes the readings back from their owner. After a deleted span, what the device said last stays watched.
+    private func erase(_ choice: ReadingChoice, isUndo: Bool) async throws(StoreError) -> Int {
+        var choice = choice
+        if isUndo, let retraction = try await Retraction.before(deleting: choice, in: page) {
+            // An owner of release 0.3 never takes one, so the undo cannot wait for that.
+            _ = await retraction.send(to: scoring, or: peers)
+            choice.includesLatest = retraction.remaining == nil
+        }
+        return try await eraser.delete(choice, at: intake.receiptTime())
+    }
+
+    private func page(of series: Series, from: Instant, limit: Int) async throws(StoreError) -> [HistoryPoint] {
+        try await store.history(of: series, from: from, to: .distantFuture, after: nil, limit: limit)
     }
 
     /// Derived readings go before their operands, because a repeat after a crash needs those to find them.
     private func deleteResults(of choice: ReadingChoice, by name: String) async throws(StoreError) {
         let (names, device) = (plantKeeper.names, choice.series.device)
         for metric in (names.formulas[device] ?? [:]).keys {
-            let search = OrphanSearch(choice: choice, series: Series(device: device, metric: metric), names: names) {
-                [store] series, from, limit async throws(StoreError) in
-                try await store.history(of: series, from: from, to: .distantFuture, after: nil, limit: limit)
-            }
+            let search = OrphanSearch(
+                choice: choice, series: Series(device: device, metric: metric), names: names, read: page)
             var notedUntil = Instant.distantPast
             try await search.run { orphans async throws(StoreError) in
                 if notedUntil < orphans.range.upperBound {
@@ -104,7 +117,7 @@ struct JournalKeeper: JournalService {
                     let span = orphans.range.lowerBound..<notedUntil
                     try await noteDeletion(of: "the dependent", orphans.series, in: span, by: name)
                 }
-                _ = try await eraser.delete(orphans, at: intake.receiptTime())
+                _ = try await erase(orphans, isUndo: choice.keys != nil)
             }
         }
     }

@@ -39,6 +39,33 @@ extension Serial {
             #expect(try run("--undo", "--device", "e", "--all-equal").contains("Deleted 2 of"))
         }
 
+        @Test func theLatestValueFollowsAnUndoAlsoAfterARestart() throws {
+            let flock = try FlockProcess(1, folder: TemporaryFolder())
+            try flock.startAll()
+            func run(_ value: Double, from start: Int, _ options: String...) throws {
+                let text = "time,t\n" + (0..<3).map { "\(1_700_000_000 + start + 60 * $0),\(value)\n" }.joined()
+                let (file, url) = (try flock.folder.write(text, to: "d.csv"), "127.0.0.1:\(flock.running[0].port)")
+                #expect(
+                    try ChildProcess.run(Programs.starling(), ["import", "--url", url, file] + options).exit == .code(0)
+                )
+            }
+            func shown() throws -> [Double] {
+                _ = try flock.stop(0)
+                try flock.startAll()
+                let text = try flock.running[0].get("/latest").text
+                return [4.5, 5.5, 6.5].filter { text.contains(#""value":\#($0)"#) }
+            }
+            try run(6.5, from: 7_200)
+            try run(6.5, from: 7_200, "--undo")
+            #expect(try shown() == [])
+            try run(4.5, from: 0)
+            try run(6.5, from: 7_200)
+            try run(6.5, from: 7_200, "--undo")
+            #expect(try shown() == [4.5])
+            try run(5.5, from: 3_600)
+            #expect(try shown() == [5.5])
+        }
+
         @Test func sharedReadingsGoWithTheLastImportThatBroughtThem() throws {
             let folder = try TemporaryFolder()
             let node = try NodeProcess.ready(at: Nodes.place(in: folder))
