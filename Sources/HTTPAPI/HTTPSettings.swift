@@ -5,7 +5,6 @@ package import NIOCore
 package import Plant
 package import Ports
 package import Setup
-package import Telemetry
 
 /// The configuration of a node's HTTP server.
 package struct HTTPSettings: Sendable {
@@ -26,10 +25,7 @@ package struct HTTPSettings: Sendable {
     /// Reads the files of `POST /import`. Nil if the node reads none.
     package var uploads: UploadReader?
     /// What the undo of an import needs from the store.
-    package var imports: (readings: any ReadingStore, notes: any ImportNotes, finders: ImportFinders)?
-    /// Gives the open notes within a span that found any of these marks.
-    package typealias ImportFinders =
-        @Sendable (Set<UInt64>, ClosedRange<Instant>) async throws(StoreError) -> [ImportRow]
+    package var imports: (readings: any ReadingStore, notes: any ImportNotes)?
     /// Nil if the store cannot step back.
     package var witness: (any StoreWitness)?
     /// For how many microseconds readings are kept. Nil means for ever.

@@ -1,5 +1,5 @@
 package import Ports
-package import Telemetry
+import Telemetry
 
 /// The table `imports`, with a row for each part of an import.
 ///
@@ -33,17 +33,6 @@ package enum ImportTable {
         func rows(_ store: some SQLStore) -> any ImportNotes { ImportRows(store: store, marksMax: marksMax) }
         guard let store = store as? any SQLStore else { return nil }
         return rows(store)
-    }
-
-    /// The open rows within a span that found any of these marks, oldest first.
-    package static func rows(finding marks: Set<UInt64>, within span: ClosedRange<Instant>, in store: any ReadingStore)
-        async throws(StoreError) -> [ImportRow]
-    {
-        func rows(_ store: some SQLStore) async throws(StoreError) -> [ImportRow] {
-            try await ImportRows(store: store, marksMax: marksMax).rows(finding: marks, within: span)
-        }
-        guard let store = store as? any SQLStore else { return [] }
-        return try await rows(store)
     }
 
     /// Writes the row and its deed. A later version of the row stays.

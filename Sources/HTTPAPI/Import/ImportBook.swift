@@ -22,12 +22,10 @@ struct ImportBook {
     private let caller: Caller
     private let readings: any ReadingStore
     private let notes: any ImportNotes
-    private let finders: HTTPSettings.ImportFinders
 
     init(on handlers: Handlers, for caller: Caller) throws(Problem) {
         guard let imports = handlers.settings.imports else { throw .notFound("this node keeps no notes of imports") }
         (self.handlers, self.caller, readings, notes) = (handlers, caller, imports.readings, imports.notes)
-        finders = imports.finders
     }
 
     /// The flock's ledger, once the store has the readings that were accepted more than `waited` microseconds ago.
@@ -95,7 +93,7 @@ struct ImportBook {
         guard case .open(let found) = note else { return ([], []) }
         let added = Set(stored.flatMap(\.keys.keys)).subtracting(found)
         var (heirs, rest) = ([ImportRow](), added)
-        for var row in try await finders(added, span) where !row.found.isDisjoint(with: rest) {
+        for var row in try await notes.rows(finding: added, within: span) where !row.found.isDisjoint(with: rest) {
             (row.found, rest) = (row.found.subtracting(rest), rest.subtracting(row.found))
             heirs.append(row)
         }

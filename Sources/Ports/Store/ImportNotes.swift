@@ -54,6 +54,9 @@ package protocol ImportNotes: Sendable {
     /// - Returns: the row as it was written.
     func put(_ row: ImportRow) async throws(StoreError) -> ImportRow
 
+    /// The open rows within a span that found any of these marks, oldest first.
+    func rows(finding marks: Set<UInt64>, within span: ClosedRange<Instant>) async throws(StoreError) -> [ImportRow]
+
     /// - Parameter series: The part's series with their hashes.
     func note(of part: String, span: ClosedRange<Instant>, series: [Series: UInt64]) async throws(StoreError)
         -> ImportNote

@@ -29,12 +29,7 @@ enum HTTPAssembly {
         var http = HTTPSettings(host: settings.http.host, port: settings.http.port)
         (http.setup, http.modbus, http.publicURL) = (setup, modbus, settings.publicURL)
         http.uploads = UploadReading(folder: settings.dataDirectory).read
-        if let store, let notes = ImportTable.notes(in: store) {
-            let finders: HTTPSettings.ImportFinders = { marks, span async throws(StoreError) in
-                try await ImportTable.rows(finding: marks, within: span, in: store)
-            }
-            http.imports = (store, notes, finders)
-        }
+        if let store, let notes = ImportTable.notes(in: store) { http.imports = (store, notes) }
         http.witness = witness
         http.retention = settings.retention?.microseconds
         http.signOnProxy = SignOnProxy(addresses: settings.authProxies, header: settings.authHeader)
