@@ -16,7 +16,7 @@ struct FoundReadings {
     ) -> [SilenceEnd] {
         let before = open.series[name]?.time
         var ended: [SilenceEnd] = []
-        for point in points {
+        for point in Ties().ordered(points, models.limits.limits(of: name)) {
             open.series[name]?.isAwaited = true
             let receipt = min(max(point.time, received.lowerBound), received.upperBound)
             let arrival = SeriesState.Arrival(

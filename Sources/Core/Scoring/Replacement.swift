@@ -41,6 +41,9 @@ struct Replacement {
         if state.limits.waitingSince != nil { watched.due = state.heardAt }
         // The store has no order within one time, so the slot's rounds must end the former value's alarm.
         if state.verdict.result == .anomaly, !known.isEmpty { state.keepVigil { $0.isFound = true } }
+        if let last = state.vigil?.rechecks.indices.last {
+            state.keepVigil { $0.rechecks[last].ties.note(value, holdingAt: time) }
+        }
         state.value = value
         state.amend(shown)
         open.series[series] = state

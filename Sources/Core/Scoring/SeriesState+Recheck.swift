@@ -19,6 +19,7 @@ struct Recheck: Hashable, Sendable {
     var adopted: Set<LimitWatch.Run> = []
     /// The last values of `through` since the clock went back. The owner has seen these readings itself.
     var gapEnds: [Instant] = []
+    var ties = Ties()
 
     private static let gapEndsMax = 64
 
@@ -29,8 +30,9 @@ struct Recheck: Hashable, Sendable {
         if isBehindStep, gapEnds.last != time { gapEnds = gapEnds.suffix(Self.gapEndsMax - 1) + [time] }
     }
 
-    /// The store keeps no order among the values of one time. At `from`, `limits` shows which of them has held.
+    /// The points in their order. Of several values at `from`, `limits` shows which has held.
     func withoutReplaced(_ points: [HistoryPoint], _ known: [AlarmLimit]) -> [HistoryPoint] {
+        let points = ties.ordered(points, known)
         let first = points.prefix { $0.time == from }
         guard first.count > 1, !first.contains(where: { $0.result == .unscored }) else { return points }
         let held = first.filter { point in known.contains { !$0.holds(point.value) } == limits.isBreached }

@@ -66,6 +66,7 @@ package struct MissedSearch {
             var done: [UnscoredSpan] = []
             for span in page where RollCall.states(of: owner.slot(of: span.series.device)) != nil {
                 if !waiting.contains(span) {
+                    guard (try? await Self.compareNewest(with: span, on: owner)) != nil else { continue }
                     roll.suspect(span.series, now: owner.clock.moment)
                     Deriving.note(found: span.times, of: span.series, on: owner)
                 }
@@ -78,6 +79,20 @@ package struct MissedSearch {
             if !done.isEmpty { try await owner.store.forget(unscored: done) }
         } while page.count == Self.spansPerPage
         waiting = staying
+    }
+
+    /// Every other search begins after the time of a series' newest reading.
+    private static func compareNewest(with span: UnscoredSpan, on owner: isolated Scoring) async throws {
+        let series = span.series
+        guard let time = owner.slot(of: series.device).series?[series]?.time, span.times.contains(time),
+            !owner.models.limits.limits(of: series).isEmpty
+        else { return }
+        let points = try await owner.store.history(
+            of: series, from: time, to: time.advanced(byMicroseconds: 1), after: nil, limit: SlotCore.pointsMax)
+        _ = take(points, of: series, on: owner) { slot, models, _ in
+            Ties.takeMissed(among: points, of: series, into: &slot, models)
+            return []
+        }
     }
 
     private mutating func answer(

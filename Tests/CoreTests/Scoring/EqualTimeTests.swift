@@ -27,6 +27,38 @@ struct EqualTimeTests {
         #expect(owner.faults.isEmpty)
     }
 
+    @Test func aSearchForMissedReadingsKeepsTheOrderThatTheOwnerSaw() {
+        var owner = FaultBench(for: 30)
+        owner.hear(4)
+        owner.wait(10)
+        owner.store(5, ago: 5)
+        for value in [9.0, 4] { owner.hear(value) }
+        owner.stored.sort { ($0.time, $0.value) < ($1.time, $1.value) }
+        owner.wait(60)
+        owner.hear(4)
+        owner.compare(for: 100)
+        #expect(owner.faults.isEmpty)
+    }
+
+    @Test(arguments: [[4, 9], [9, 4]] as [[Double]]) func aBreachHoldsIfNobodySawTheOrder(values: [Double]) {
+        var owner = FaultBench(for: 30)
+        owner.hear(4)
+        owner.wait(10)
+        for value in values { owner.store(value) }
+        owner.compare(for: 100)
+        #expect(Set(owner.faults.map(\.value)) == [9])
+    }
+
+    @Test(arguments: [ScoreResult.unscored, .normal]) func aBreachThatMissedTheOwnerHolds(result: ScoreResult) {
+        var owner = FaultBench(for: 30)
+        owner.hear(4)
+        owner.store(9, result)
+        let series = Series(device: SlotBench.device, metric: Metric(unchecked: "t"))
+        Ties.takeMissed(among: owner.stored, of: series, into: &owner.slot, owner.models)
+        owner.wait(60)
+        #expect(owner.faults.map(\.value) == (result == .unscored ? [9] : []))
+    }
+
     @Test(arguments: [false, true]) func anImportOrAReplayedLogReplacesNothing(isImport: Bool) {
         var owner = FaultBench(for: 30)
         owner.hear(4, ago: 1)
