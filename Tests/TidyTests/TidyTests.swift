@@ -94,7 +94,7 @@ import Testing
             "MembershipCore": 820,
             "Scoring": 1_011,
             "SeriesState": 953,
-            "SlotCore": 908,
+            "SlotCore": 907,
             "World": 1_512,
         ])
 

@@ -69,8 +69,8 @@ extension SlotCore {
     /// The shortest time between two checks of a slot's timers, in microseconds.
     private static let checkEvery: Int64 = 500_000
 
-    /// Whether faults wait for `takeFaults`.
-    package var hasFaults: Bool { !faults.news.faults.isEmpty }
+    /// Whether faults wait for `takeFaults`. A getter that is not `mutating` would copy the slot out of its array.
+    package var hasFaults: Bool { mutating get { !faults.news.faults.isEmpty } }
 
     /// Makes the next `takeFaults` check all values again, as after a change of the limits.
     package mutating func checkLimitsAgain() { faults.dueAt = Moment(microseconds: .min) }

@@ -153,9 +153,8 @@ extension SlotCore {
 
     mutating func forgetReplies(_ now: Moment) {
         let isKept = { (replies: Replies) in replies.givenAt.advanced(byMicroseconds: Self.repliesKept) > now }
-        guard case .open(var open) = state, !open.replies.values.allSatisfy(isKept) else { return }
-        state = .cold
-        open.replies = open.replies.filter { isKept($0.value) }
+        guard var open = takeOpen() else { return }
+        if !open.replies.values.allSatisfy(isKept) { open.replies = open.replies.filter { isKept($0.value) } }
         state = .open(open)
     }
 }

@@ -104,14 +104,14 @@ extension Scoring {
         resumeOpenWaiters()
     }
 
-    /// While no slot is warming up, each slot is ticked once per this many ticks.
+    /// While nobody waits, each slot is ticked once per this many ticks.
     private static let ticksPerSlot = 5
 
-    /// Checks the deadlines of slots, and detects silences. Visits every slot while any is warming
-    /// up, because calls are waiting then; otherwise a fifth of them in rotation.
+    /// Checks the deadlines of slots, and detects silences. Visits every slot while a caller waits for one that warms
+    /// up; otherwise a fifth of them in rotation.
     package func tick() {
-        let count = isWarming ? slots.count : (slots.count + Self.ticksPerSlot - 1) / Self.ticksPerSlot
-        for _ in 0..<count {
+        let ticks = (!pending.isEmpty || !openWaiters.isEmpty) && isWarming ? 1 : Self.ticksPerSlot
+        for _ in 0..<(slots.count + ticks - 1) / ticks {
             let before = slots[tickFrom].status()
             for effect in slots[tickFrom].handle(.tick, now: clock.moment, models: &models) { perform(effect) }
             if slots[tickFrom].status() != before { noteChange(in: tickFrom) }
