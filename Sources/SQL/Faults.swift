@@ -38,7 +38,7 @@ extension SQLStore {
                 values.add(.text($0))
             }
             let chosen = "start >= $1 AND start < $2\(conditions) ORDER BY start DESC, id LIMIT $3"
-            return try self.faults(where: chosen, values, connection)
+            return FaultTable.endingRetracted(try self.faults(where: chosen, values, connection))
                 .sorted { ($1.start, $0.id) < ($0.start, $1.id) }
         }
     }
@@ -47,8 +47,8 @@ extension SQLStore {
         try await read("reading new faults") { connection in
             // Planning the search for ends takes long on a table with many chunks, and there is seldom a new fault.
             guard try connection.int64("SELECT taken FROM faults WHERE taken = 0 LIMIT 1") != nil else { return [] }
-            return try self.faults(where: "taken = 0 ORDER BY score DESC LIMIT $1", [.limit(limit)], connection)
-                .sorted { ($1.score, $0.id) < ($0.score, $1.id) }
+            let new = try self.faults(where: "taken = 0 ORDER BY score DESC LIMIT $1", [.limit(limit)], connection)
+            return FaultTable.endingRetracted(new).sorted { ($1.score, $0.id) < ($0.score, $1.id) }
         }
     }
 
@@ -77,6 +77,21 @@ package enum FaultTable {
 
     /// Any reading ends a silence. A broken limit ends with one that was scored and is no anomaly.
     package static let endingResults: [ScoreResult] = [.normal, .learning]
+
+    /// No reading ends a fault whose own readings were taken back, so it would reach into the series' next one.
+    static func endingRetracted(_ faults: [AnomalyEpisode]) -> [AnomalyEpisode] {
+        var turns: [Series: AnomalyEpisode] = [:]
+        return faults.sorted { ($1.start, $1.ending ?? .recovered) < ($0.start, $0.ending ?? .recovered) }.map {
+            fault in
+            if fault.ending == .deleted { turns[fault.series] = fault }
+            guard fault.kind == .anomaly, fault.ending == nil, let turn = turns[fault.series],
+                !fault.isOnOtherSide(of: turn)
+            else { return fault }
+            var ended = fault
+            ended.end = min(fault.end ?? .distantFuture, turn.start.advanced(byMicroseconds: 1))
+            return ended
+        }
+    }
 
     /// - Parameter end: The expression for the end of a `fault`.
     package static func select(_ chosen: String, end: String) -> String {

@@ -68,6 +68,6 @@ extension AnomalyEpisode {
         guard let end else { return true }
         if later.start < end { return true }
         return later.begins(within: Self.sameWithin, after: end) && !later.isMuchWorse(than: score)
-            && !isOtherFault(than: later)
+            && !isOtherFault(than: later) && ending != .deleted
     }
 }

@@ -167,8 +167,11 @@ struct TurnTests {
         let ends = site.pass(for: 70).map { $0.has("ended_because", #""deleted""#) }
         guard remaining != 9 else { return #expect(ends == [] && site.state == .open) }
         #expect(ends == [true] && site.alarm?.ending == .deleted)
-        guard !dropsTurns else { return }
+        guard !dropsTurns, let deleted = site.alarm else { return }
         #expect(site.hear(9.5).map { $0.has("value", "9.5") } == [true], "the next fault is an alarm of its own")
+        var next = deleted.alert.episode.with(id: "next", start: site.owner.time(), end: nil)
+        next.finding = next.finding.closed(by: nil)
+        #expect(Alarm.listed([deleted, Alarm(Alert(next, fate: .told))], []).count == 2)
     }
 
     @Test func eachEndInABacklogKeepsItsReason() {

@@ -31,6 +31,7 @@ extension ConformanceCase {
         .init("a delivery keeps what it said and why it failed", deliveriesSayWhy),
         .init("numbered deliveries go an hour after a later one", supersededDeliveries),
         .init("a fault ends with a reading, and is new until it is taken", faultsEnd),
+        .init("a fault ends with the readings that were taken back", retractedFaultsEnd),
         .init("acknowledged alarms are found with the time of their limit", handledAlarms),
         .init("a limit keeps its place, mutes are audited, and the first key for links stays", settingsOfAlarms),
     ]
@@ -79,6 +80,22 @@ extension ConformanceCase {
         }
         messages.remove(at: 1)
         #expect(Set(try await store.deliveries(of: [messages[0].key.alert])) == Set(messages))
+    }
+
+    private static func retractedFaultsEnd(_ store: any Store) async throws {
+        var faults = ([10, 20, 30] as [Int64]).map { second in
+            AnomalyEpisode(
+                id: AlertID("f\(second)"), kind: .anomaly, series: Make.series("d"), start: Make.time(second),
+                peak: Make.time(second), end: nil, score: 0.5, value: 9, reason: "r", model: .none)
+        }
+        faults[1].ending = .deleted
+        try await store.note(faults: faults)
+        let end = Make.time(20).advanced(byMicroseconds: 1)
+        #expect(try await store.newFaults(limit: 10).map(\.end) == [end, nil, nil])
+        #expect(
+            try await store.faults(AnomalyQuery(from: .epoch, to: .distantFuture, limit: 10)).map(\.end) == [
+                nil, nil, end,
+            ])
     }
 
     private static func faultsEnd(_ store: any Store) async throws {
