@@ -76,7 +76,7 @@ package final class AdmissionGate: ReadingGate, @unchecked Sendable {
         return (rejection, wait.seconds)
     }
 
-    private func mayBeSentFor(_ device: DeviceID) -> Bool {
+    package func mayBeSentFor(_ device: DeviceID) -> Bool {
         guard caller.isBound else { return true }
         if let known = allowed[device] { return known }
         let isAllowed = caller.allows(device)

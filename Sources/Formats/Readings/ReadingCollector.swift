@@ -112,9 +112,8 @@ struct ReadingCollector {
 
     /// Why the gate refuses a device's readings. A key that is bound to the device's former name still covers it.
     func refusal(of device: DeviceID, formerly former: DeviceID?, readings: Int) -> String? {
-        guard checksDevices, let reason = gate.refusal(of: device, readings: readings) else { return nil }
-        guard let former, former != device else { return reason }
-        return gate.refusal(of: former, readings: readings)
+        guard checksDevices else { return nil }
+        return gate.refusal(of: former.flatMap { gate.mayBeSentFor(device) ? nil : $0 } ?? device, readings: readings)
     }
 
     /// - Parameter time: The time of the readings that follow, or nil for the time of receipt.

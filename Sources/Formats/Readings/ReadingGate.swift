@@ -4,6 +4,8 @@ package import Telemetry
 package protocol ReadingGate {
     /// False if `refusal` is nil for every device, so that the parser need not ask.
     var checksDevices: Bool { get }
+    /// Whether the sender's key covers the device.
+    func mayBeSentFor(_ device: DeviceID) -> Bool
     /// The reason to refuse this device's readings, or nil. Called once per message, so it may count them.
     func refusal(of device: DeviceID, readings: Int) -> String?
     /// The longest wait that a rate limit has asked for, or nil if none has refused a message.
@@ -22,6 +24,7 @@ package protocol ReadingGate {
 }
 
 extension ReadingGate {
+    package func mayBeSentFor(_ device: DeviceID) -> Bool { true }
     package func noteFutureTime() {}
     package func hasFixedTime(_ reading: Reading, receivedAt: Instant) -> Bool { false }
 

@@ -15,6 +15,34 @@ import Testing
         var noRoom: String { "finds no room" }
     }
 
+    private struct BoundGate: ReadingGate {
+        let covered: [String]
+        let tooFast: String?
+        var checksDevices: Bool { true }
+        var waitSeconds: Int? { nil }
+        var noRoom: String { "" }
+        func hasRoom(for series: Series) -> Bool { true }
+        func mayBeSentFor(_ device: DeviceID) -> Bool { covered.contains(device.text) }
+        func refusal(of device: DeviceID, readings: Int) -> String? {
+            !mayBeSentFor(device) ? "foreign" : device.text == tooFast ? "too fast" : nil
+        }
+    }
+
+    @Test func aFormerNameLendsItsKeyButNotItsRate() throws {
+        let (id, rounded) = ("8988228066612345671", "8.988228066612346e+18")
+        func reasons(_ covered: String..., tooFast: String? = nil) throws -> [String] {
+            try Array(#"{"device_id":\#(id),"t":4}"#.utf8).withUnsafeBytes {
+                try WebhookParser(.json, device: nil).parse(
+                    $0, receivedAt: Bodies.receivedAt, through: BoundGate(covered: covered, tooFast: tooFast)
+                ) { Bodies.receivedAt }
+            }.errors.map(\.reason)
+        }
+        #expect(try reasons(rounded) == [])
+        #expect(try reasons("other") == ["foreign"])
+        #expect(try reasons(id, rounded, tooFast: id) == ["too fast"])
+        #expect(try reasons(rounded, tooFast: rounded) == ["too fast"])
+    }
+
     private func parse(_ body: String) throws(BodyError) -> ParsedReadings {
         try Bodies.parser.parse(
             Array(body.utf8), as: .ndjson, receivedAt: Bodies.receivedAt, through: Gate()
