@@ -1,4 +1,4 @@
-import Formats
+package import Formats
 import Ports
 package import Telemetry
 
@@ -125,8 +125,8 @@ package final class AdmissionGate: ReadingGate, @unchecked Sendable {
 
     package func noteFutureTime() { hasFutureTimes = true }
 
-    package func hasFixedTime(_ reading: Reading, receivedAt: Instant) -> Bool {
-        book.hasFixedTime(reading, receivedAt: receivedAt)
+    package func standing(of reading: Reading, receivedAt: Instant) -> TimeStanding {
+        book.standing(of: reading, receivedAt: receivedAt, names)
     }
 
     /// Records the series as known once the node has accepted their readings.

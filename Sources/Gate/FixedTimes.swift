@@ -1,3 +1,4 @@
+package import Formats
 package import Telemetry
 
 /// Finds the series whose values change while the time beside them stays, so that it cannot be the time of measuring.
@@ -19,16 +20,16 @@ package struct FixedTimes: Sendable {
 
     package init() {}
 
-    /// - Returns: Whether the reading's time is fixed.
-    package mutating func take(_ reading: Reading, receivedAt: Instant) -> Bool {
+    /// - Parameter wasFixed: Whether any node has found this time of the series fixed.
+    package mutating func take(_ reading: Reading, receivedAt: Instant, wasFixed: Bool) -> TimeStanding {
         let known = (recent[reading.series] ?? older[reading.series]).flatMap { $0.time == reading.time ? $0 : nil }
         var last = known ?? Last(time: reading.time, since: receivedAt, value: reading.value)
-        if last.value != reading.value, receivedAt.microseconds(since: last.since) > Self.tickMax {
-            last.isFixed = true
-        }
+        let stays = receivedAt.microseconds(since: last.since) > Self.tickMax
+        if wasFixed || (stays && last.value != reading.value) { last.isFixed = true }
         last.value = reading.value
         if recent.count >= Self.seriesMax { older = exchange(&recent, with: [:]) }
         recent[reading.series] = last
-        return last.isFixed
+        if last.isFixed { return .fixed }
+        return stays && receivedAt.microseconds(since: reading.time) > ReadingBatch.historyAge ? .repeated : .believable
     }
 }

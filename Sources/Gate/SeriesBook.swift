@@ -1,3 +1,4 @@
+import Formats
 import Ports
 import Synchronization
 import Telemetry
@@ -8,6 +9,8 @@ final class SeriesBook: Sendable {
     private static let failurePause = Duration.seconds(2)
     /// How often announcements are compared with the catalogue again, in nanoseconds.
     private static let compareEvery: UInt64 = 60_000_000_000
+    /// A clock that counts whole minutes would else cause a write each minute. In microseconds.
+    private static let fixedKeptAfter: Int64 = 120_000_000
 
     private let state = Mutex((announcements: Announcements(), comparedAt: AdmissionControl.now))
     private let fixedTimes = Mutex(FixedTimes())
@@ -27,8 +30,15 @@ final class SeriesBook: Sendable {
         }
     }
 
-    func hasFixedTime(_ reading: Reading, receivedAt: Instant) -> Bool {
-        fixedTimes.withLock { $0.take(reading, receivedAt: receivedAt) }
+    /// The catalogue keeps the finding of a fixed time, for other nodes and the next start.
+    func standing(of reading: Reading, receivedAt: Instant, _ names: NameCatalogue) -> TimeStanding {
+        let (device, field) = (reading.series.device, NameField.fixedTime(reading.series.metric))
+        let wasFixed = names[device].text(field).map { $0 == "\(reading.time)" } ?? false
+        let standing = fixedTimes.withLock { $0.take(reading, receivedAt: receivedAt, wasFixed: wasFixed) }
+        if standing == .fixed, !wasFixed, receivedAt.microseconds(since: reading.time) >= Self.fixedKeptAfter {
+            announce([NameEntry(device, field, "\(reading.time)", isDiscovered: true)])
+        }
+        return standing
     }
 
     func announce(_ entries: [NameEntry]) {

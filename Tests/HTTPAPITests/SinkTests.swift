@@ -74,10 +74,10 @@ import Testing
         #expect(stored.suffix(4) == (names + names).map { "\($0) t=4.0" })
     }
 
-    @Test func aTimeThatStandsStillGivesWayToTheReceipt() throws {
-        let messages: [(stated: Int64, value: Int, received: Int64)] = [
-            (0, 1, 100), (0, 2, 101), (0, 2, 110), (0, 3, 120), (0, 3, 130), (135, 4, 140),
-        ]
+    /// The stored times of the messages, and how many warnings each gets.
+    private func dates(of messages: [(stated: Int64, value: Int, received: Int64)], on api: HTTPAPI) throws -> (
+        [Int64], [Int]
+    ) {
         let base: Int64 = 1_797_628_700
         let parsed = try messages.map { stated, value, received in
             let now = Instant(microseconds: (base + received) * 1_000_000)
@@ -87,8 +87,25 @@ import Testing
                 ) { now }
             }
         }
-        #expect(parsed.map { $0.batch[0].time.microseconds / 1_000_000 - base } == [0, 0, 0, 120, 130, 135])
-        #expect(parsed.map { $0.unstored.entries.count { $0.outcome == .warning } } == [0, 0, 0, 1, 1, 0])
+        return (
+            parsed.map { $0.batch[0].time.microseconds / 1_000_000 - base },
+            parsed.map { $0.unstored.entries.count { $0.outcome == .warning } }
+        )
+    }
+
+    @Test func aTimeThatStandsStillGivesWayToTheReceiptOnEveryNode() async throws {
+        let first = try dates(
+            of: [(0, 1, 100), (0, 2, 101), (0, 2, 110), (0, 3, 120), (0, 3, 130), (135, 4, 140)], on: api)
+        #expect(first == ([0, 0, 0, 120, 130, 135], [0, 0, 0, 1, 1, 0]))
+        try await api.sink.flush()
+        #expect(try dates(of: [(0, 3, 200), (0, 3, 210)], on: makeAPI(node)) == ([200, 210], [1, 1]))
+        let mended = try dates(of: [(50, 4, 200), (215, 5, 220), (215, 5, 230)], on: makeAPI(node))
+        #expect(mended == ([50, 215, 215], [0, 0, 0]))
+    }
+
+    @Test func anOldTimeThatComesAgainGivesAWarning() throws {
+        let found = try dates(of: [(0, 1, 5_000), (0, 1, 5_060), (60, 1, 5_120)], on: api)
+        #expect(found == ([0, 0, 60], [0, 1, 0]))
     }
 
     @Test func offContinuesASwitchButIsNoTemperature() async throws {

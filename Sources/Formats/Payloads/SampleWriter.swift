@@ -43,13 +43,20 @@ package struct SampleWriter {
 
     /// - Returns: nil for the time of receipt.
     private mutating func checked(_ time: Instant?, of placement: Placement, among guessed: Set<Instant>) -> Instant? {
-        guard let time, guessed.contains(time) else { return time }
+        // A time that is a number is also stored as a value.
+        guard let time, guessed.contains(time), Instant(epoch: placement.value) != time else { return time }
         let reading = Reading(series: placement.series, time: time, value: placement.value)
-        guard collector.gate.hasFixedTime(reading, receivedAt: collector.receivedAt) else { return time }
-        let reason = "changes while its time stands still, so it gets the time of receipt: check the clock"
+        let standing = collector.gate.standing(of: reading, receivedAt: collector.receivedAt)
+        guard standing != .believable else { return time }
+        let reason =
+            standing == .fixed
+            ? "has changed while its time stood still, so it gets the time of receipt: check the clock"
+            : "comes again with an old time, and is stored only at that time: check the sensor and its clock"
         collector.unstored.add(
-            Rejection(.warning, of: reading.series.device, field: reading.series.metric.text, reason: reason))
-        return nil
+            Rejection(
+                .warning, of: reading.series.device, field: reading.series.metric.text, reason: reason,
+                sample: "\(time)"))
+        return standing == .fixed ? nil : time
     }
 
     /// Without this reading, a word such as `error` would hold, and keep its alarm, after the sensor has recovered.

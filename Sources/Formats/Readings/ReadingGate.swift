@@ -1,5 +1,14 @@
 package import Telemetry
 
+/// What a series' earlier messages show about the time beside its value.
+package enum TimeStanding: Sendable {
+    case believable
+    /// An old time comes again with the same value: the sensor may be steady or dead, or the time that of an event.
+    case repeated
+    /// The value changes while the time stays.
+    case fixed
+}
+
 /// The parser's admission check, called for each valid message, and once per body for each series.
 package protocol ReadingGate {
     /// False if `refusal` is nil for every device, so that the parser need not ask.
@@ -16,8 +25,8 @@ package protocol ReadingGate {
     var noRoom: String { get }
     /// Called for each time that is refused for being ahead of the node's clock.
     func noteFutureTime()
-    /// Whether the series has long given this time, with another value. Called only for a time that was guessed.
-    func hasFixedTime(_ reading: Reading, receivedAt: Instant) -> Bool
+    /// Called only for a time that was guessed.
+    func standing(of reading: Reading, receivedAt: Instant) -> TimeStanding
     /// Decides where a sample goes, and keeps what it says about its series.
     /// - Parameter take: Called with the series of a sample that is to be stored. Returns whether it has room.
     func place(_ sample: Sample, take: (Series) -> Bool) -> Placement
@@ -26,7 +35,7 @@ package protocol ReadingGate {
 extension ReadingGate {
     package func mayBeSentFor(_ device: DeviceID) -> Bool { true }
     package func noteFutureTime() {}
-    package func hasFixedTime(_ reading: Reading, receivedAt: Instant) -> Bool { false }
+    package func standing(of reading: Reading, receivedAt: Instant) -> TimeStanding { .believable }
 
     /// A gate that knows no series takes every sample as it is.
     package func place(_ sample: Sample, take: (Series) -> Bool) -> Placement {

@@ -49,7 +49,7 @@ package struct DeviceNames: Hashable, Sendable {
         return all
     }
 
-    func text(_ field: NameField) -> String? {
+    package func text(_ field: NameField) -> String? {
         switch field {
         case .name: name
         case .place: place
@@ -61,7 +61,7 @@ package struct DeviceNames: Hashable, Sendable {
         case .presetRole(let metric): metrics[metric]?.presetRole
         case .valid(let metric): metrics[metric]?.valid
         case .formula(let metric): metrics[metric]?.formula
-        case .roleRule, .sentUnit, .source, .alias, .predecessor, .successor: notes[field]
+        case .roleRule, .sentUnit, .source, .alias, .fixedTime, .predecessor, .successor: notes[field]
         }
     }
 
@@ -79,7 +79,7 @@ package struct DeviceNames: Hashable, Sendable {
         case .presetRole(let metric): swap(&metrics[metric, default: OfMetric()].presetRole, &text)
         case .valid(let metric): swap(&metrics[metric, default: OfMetric()].valid, &text)
         case .formula(let metric): swap(&metrics[metric, default: OfMetric()].formula, &text)
-        case .roleRule, .sentUnit, .source, .alias, .predecessor, .successor: swap(&notes[field], &text)
+        case .roleRule, .sentUnit, .source, .alias, .fixedTime, .predecessor, .successor: swap(&notes[field], &text)
         }
         if let metric = field.metric, metrics[metric] == OfMetric() { metrics[metric] = nil }
         return text

@@ -21,6 +21,8 @@ package enum NameField: Hashable, Sendable {
     case source(Metric)
     /// The metric under which a probe is stored, by the probe's own name.
     case alias(Metric)
+    /// The last time that the sender kept while the value changed.
+    case fixedTime(Metric)
     /// The text of a `Formula`.
     case formula(Metric)
     /// A fitting, as release 0.3 reads and writes it.
@@ -45,6 +47,7 @@ package enum NameField: Hashable, Sendable {
         case .sentUnit(let metric): (metric.text, "sent unit")
         case .source(let metric): (metric.text, "source")
         case .alias(let metric): (metric.text, "alias")
+        case .fixedTime(let metric): (metric.text, "fixed time")
         case .formula(let metric): (metric.text, "formula")
         case .predecessor: ("", "predecessor")
         case .successor: ("", "successor")
@@ -65,6 +68,7 @@ package enum NameField: Hashable, Sendable {
         case (let metric?, "sent unit"): self = .sentUnit(metric)
         case (let metric?, "source"): self = .source(metric)
         case (let metric?, "alias"): self = .alias(metric)
+        case (let metric?, "fixed time"): self = .fixedTime(metric)
         case (let metric?, "formula"): self = .formula(metric)
         case (nil, "predecessor"): self = .predecessor
         case (nil, "successor"): self = .successor
@@ -85,7 +89,7 @@ package enum NameField: Hashable, Sendable {
         case .name, .place, .label, .predecessor, .successor: nil
         case .metricName(let metric), .unit(let metric), .state(let metric, _), .role(let metric),
             .presetRole(let metric), .roleRule(let metric), .sentUnit(let metric), .source(let metric),
-            .alias(let metric), .valid(let metric), .formula(let metric):
+            .alias(let metric), .valid(let metric), .formula(let metric), .fixedTime(let metric):
             metric
         }
     }
