@@ -217,7 +217,8 @@ struct LateJoin: Sendable {
                 let mending = await deriver.retrying({ try await check(series, in: span).0.mending.intersection(first) }
                 ),
                 case let added = mending.missing.last ?? logged[series],
-                await deriver.retrying({ try await remove(mending.wrong, from: series, added: added) }) != nil
+                await deriver.retrying({ try await remove(mending.wrong, from: series, added: added) ? true : nil })
+                    != nil
             else {
                 failed.insert(series)
                 continue
@@ -231,17 +232,16 @@ struct LateJoin: Sendable {
 
     /// A strike would also hide the right value of the same time.
     /// - Parameter added: The newest of the right results that the store may still lack.
-    private func remove(_ wrong: Set<Reading>, from series: Series, added: Reading?) async throws {
-        guard !wrong.isEmpty else { return }
-        var choice = ReadingChoice(series, keys: Set(wrong.map { ReadingChoice.Key(time: $0.time, value: $0.value) }))
-        // The owner comes first, because after a crash only the stored results show what is left to do.
-        if let retraction = try await Retraction.before(deleting: choice, added: added, in: page) {
-            _ = await deriver.retrying { await retract(retraction) ? true : nil }
-            try Task.checkCancellation()
-            choice.includesLatest = retraction.remaining == nil
+    /// - Returns: false if the owner was not reached.
+    private func remove(_ wrong: Set<Reading>, from series: Series, added: Reading?) async throws -> Bool {
+        guard !wrong.isEmpty else { return true }
+        let listed = ReadingChoice(series, keys: Set(wrong.map { ReadingChoice.Key(time: $0.time, value: $0.value) }))
+        guard let choice = try await Retraction.takeBack(listed, added: added, in: page, send: retract) else {
+            return false
         }
         try await erase(choice)
         warn(series, Self.replaced, "\(choice.range.lowerBound)/\(choice.range.upperBound)")
+        return true
     }
 
     private func reportHole(in series: Series, at seam: DerivedSeam) async {

@@ -3,14 +3,30 @@ import Distributed
 import Pipeline
 import Ports
 import Telemetry
+import Transport
 
 extension Retraction {
     private static let pageMax = 5_000
 
-    /// What the owner must hear before the listed readings are deleted; nil if a reading that stays follows them.
-    /// - Parameter added: The newest reading that stays, of those that the store may still lack.
-    static func before<Failure>(
-        deleting choice: ReadingChoice, added: Reading? = nil,
+    /// Takes the listed readings back from their owner, if they are its newest. Delete them afterwards, because after a
+    /// crash only the stored readings show what is left to do.
+    /// - Parameters:
+    ///   - added: The newest reading that stays, of those that the store may still lack.
+    ///   - send: Returns false if no owner has taken the retraction.
+    /// - Returns: What to delete; nil if the owner was not reached.
+    static func takeBack<Failure>(
+        _ choice: ReadingChoice, added: Reading? = nil,
+        in page: (Series, Instant, Int) async throws(Failure) -> [HistoryPoint], send: (Retraction) async -> Bool
+    ) async throws(Failure) -> ReadingChoice? {
+        guard let retraction = try await before(deleting: choice, added: added, in: page) else { return choice }
+        var choice = choice
+        choice.includesLatest = retraction.remaining == nil
+        return await send(retraction) ? choice : nil
+    }
+
+    /// - Returns: nil for a span, or if a reading that stays follows the listed ones.
+    private static func before<Failure>(
+        deleting choice: ReadingChoice, added: Reading?,
         in page: (Series, Instant, Int) async throws(Failure) -> [HistoryPoint]
     ) async throws(Failure) -> Retraction? {
         let (series, through) = (choice.series, choice.range.upperBound.advanced(byMicroseconds: -1))
@@ -23,23 +39,27 @@ extension Retraction {
             if let last, last.time > remaining?.time ?? .distantPast { remaining = last }
         }
         var from = choice.range.lowerBound
-        keepNewest(of: try await LateJoin.points(of: series, before: from, in: page))
         while from <= through {
             let points = try await page(series, from, pageMax)
             keepNewest(of: points)
             guard points.count == pageMax, let last = points.last else { break }
             from = max(last.time, from.advanced(byMicroseconds: 1))
         }
+        if remaining?.time ?? .distantPast < choice.range.lowerBound {
+            keepNewest(of: try await LateJoin.points(of: series, before: choice.range.lowerBound, in: page))
+        }
         return Retraction(of: series, through: through, remaining: remaining)
     }
 
-    /// - Returns: false if no owner has taken it.
+    /// - Returns: false if no owner has taken it. A node of release 0.3 never will, so nobody waits for that one.
     func send(to scoring: Scoring, or peers: Peers) async -> Bool {
         let call = RetractionCall(self)
         if (try? await scoring.retract(call))?.isTrue == true { return true }
         let answers = await peers.ask(peers.owners, within: Peers.timeout) {
-            try await peers.scoring(of: $0).retract(call)
+            do { return try await peers.scoring(of: $0).retract(call).isTrue } catch ClusterActorError.unknownCall {
+                return true
+            }
         }
-        return answers.given.contains { $0.answer.isTrue }
+        return answers.given.contains { $0.answer }
     }
 }

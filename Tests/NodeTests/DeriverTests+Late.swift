@@ -46,7 +46,12 @@ extension DeriverTests {
             $0.stored = Self.held + Self.readings("b", [605, 610]) { $0 < 610 ? divisorBefore : 0 }
             $0.stored += Self.readings("a", start...630) { _ in 2 } + Self.readings("sum", start...630)
         }
-        await bench.join { names }.derive(LateRows(outdated: [Self.sum: Self.time(605)...Self.time(630)]), [:])
+        let late = LateRows(outdated: [Self.sum: Self.time(605)...Self.time(630)])
+        bench.state.withLock { $0.hasOwner = false }
+        #expect(await bench.join { names }.derive(late, [:]).outdated == late.outdated)
+        #expect(bench.sums.last?.time == Self.time(630))
+        bench.state.withLock { ($0.hasOwner, $0.retractions) = (true, []) }
+        await bench.join { names }.derive(late, [:])
         let last = start < 610 ? ReadingChoice.Key(time: Self.time(609), value: Double(2 / divisorBefore)) : nil
         let retractions = bench.state.withLock { $0.retractions }
         #expect(retractions == [Retraction(of: Self.sum, through: Self.time(630), remaining: last)])

@@ -20,7 +20,7 @@ import Transport
             var underWay: [Reading] = []
             var logged: [Reading] = []
             var retractions: [Retraction] = []
-            var hasLoggedHistory = false
+            var (hasLoggedHistory, hasOwner) = (false, true)
             var rejections: [Rejection] = []
             var (refusals, readFailures, marks) = (0, 0, 0)
             var (isStopping, isBehind, isPeerBehind) = (false, false, false)
@@ -65,7 +65,7 @@ import Transport
 
         private func retract(_ retraction: Retraction) -> Bool {
             state.withLock { $0.retractions.append(retraction) }
-            return true
+            return state.withLock { $0.hasOwner }
         }
 
         private func erase(_ choice: ReadingChoice) {

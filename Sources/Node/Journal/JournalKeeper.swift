@@ -21,6 +21,8 @@ struct JournalKeeper: JournalService {
 
     private static let restudyPage = 5_000
     private static let adoptPatience = Duration.seconds(3)
+    private static let ownerPatience = Duration.seconds(10)
+    private static let ownerPause = Duration.milliseconds(250)
 
     func journal(_ query: JournalQuery) async throws(StoreError) -> [JournalEntry] {
         let plant = plantKeeper.plant
@@ -77,27 +79,30 @@ struct JournalKeeper: JournalService {
         _ = await peers.ask(peers.owners, within: Self.adoptPatience) { try await peers.scoring(of: $0).adopt(call) }
     }
 
-    /// The audit comes first, so that it also tells of a deletion that a crash cut short.
+    /// The audit precedes the deletion, so that it also tells of one that a crash cut short.
     func delete(_ choice: ReadingChoice, by name: String) async throws(StoreError) -> Int {
         let (series, from, to) = (choice.series, choice.range.lowerBound, choice.range.upperBound)
         guard try await !store.history(of: series, from: from, to: to, after: nil, limit: 1).isEmpty else { return 0 }
+        let choice = try await takeBack(choice)
         try await noteDeletion(
             of: choice.keys.map { "\($0.count) listed" } ?? "all", series, in: choice.range, by: name)
         try await deleteResults(of: choice, by: name)
-        let count = try await erase(choice, isUndo: choice.keys != nil)
+        let count = try await eraser.delete(choice, at: intake.receiptTime())
         await store.sweep(for: DeviceDesk.sweepOnDelete)
         return count
     }
 
     /// An undo also takes the readings back from their owner. After a deleted span, what the device said last stays watched.
-    private func erase(_ choice: ReadingChoice, isUndo: Bool) async throws(StoreError) -> Int {
-        var choice = choice
-        if isUndo, let retraction = try await Retraction.before(deleting: choice, in: page) {
-            // An owner of release 0.3 never takes one, so the undo cannot wait for that.
-            _ = await retraction.send(to: scoring, or: peers)
-            choice.includesLatest = retraction.remaining == nil
+    private func takeBack(_ choice: ReadingChoice) async throws(StoreError) -> ReadingChoice {
+        let deadline = ContinuousClock.now + Self.ownerPatience
+        let taken = try await Retraction.takeBack(choice, in: page) { retraction in
+            while await !retraction.send(to: scoring, or: peers) {
+                guard .now < deadline, (try? await Task.sleep(for: Self.ownerPause)) != nil else { return false }
+            }
+            return true
         }
-        return try await eraser.delete(choice, at: intake.receiptTime())
+        guard let taken else { throw StoreError(.unavailable, "the owner of \(choice.series.device) does not answer") }
+        return taken
     }
 
     private func page(of series: Series, from: Instant, limit: Int) async throws(StoreError) -> [HistoryPoint] {
@@ -112,12 +117,13 @@ struct JournalKeeper: JournalService {
                 choice: choice, series: Series(device: device, metric: metric), names: names, read: page)
             var notedUntil = Instant.distantPast
             try await search.run { orphans async throws(StoreError) in
+                let orphans = choice.keys == nil ? orphans : try await takeBack(orphans)
                 if notedUntil < orphans.range.upperBound {
                     notedUntil = max(orphans.range.upperBound, choice.range.upperBound)
                     let span = orphans.range.lowerBound..<notedUntil
                     try await noteDeletion(of: "the dependent", orphans.series, in: span, by: name)
                 }
-                _ = try await erase(orphans, isUndo: choice.keys != nil)
+                _ = try await eraser.delete(orphans, at: intake.receiptTime())
             }
         }
     }
