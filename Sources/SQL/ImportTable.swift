@@ -46,8 +46,10 @@ package enum ImportTable {
             """,
             [
                 .text(row.part), .time(row.span.lowerBound), .time(row.span.upperBound), .int64(row.id),
-                .int64(row.series.isEmpty ? 1 : 0), .int64(Int64(row.found.count)), value(row.series), value(row.found),
+                .int64(row.series.isEmpty ? 1 : 0), .int64(Int64(row.found.count)), .hashes(row.series),
+                .hashes(row.found),
             ])
+        if row.series.isEmpty { try ImportClaims.release(row, connection) }
         guard !row.found.isEmpty else { return }
         try connection.run(
             """
@@ -56,8 +58,10 @@ package enum ImportTable {
             ) AS newest WHERE total > $1)
             """, [.int64(Int64(marksMax)), .text(row.part)])
     }
+}
 
-    private static func value(_ hashes: Set<UInt64>) -> SQLValue {
+extension SQLValue {
+    static func hashes(_ hashes: Set<UInt64>) -> SQLValue {
         var writer = ByteWriter()
         for hash in hashes { writer.write(hash) }
         return .bytes(writer.bytes)
@@ -80,6 +84,10 @@ private struct ImportRows<Database: SQLStore>: ImportNotes {
         }
     }
 
+    func claim(_ marks: [Series: Set<UInt64>], for row: ImportRow) async throws(StoreError) -> Set<UInt64> {
+        try await store.write("claiming an import's readings") { try ImportClaims.claim(marks, for: row, $0) }
+    }
+
     func note(of part: String, span: ClosedRange<Instant>, series: [Series: UInt64]) async throws(StoreError)
         -> ImportNote
     {
@@ -88,7 +96,7 @@ private struct ImportRows<Database: SQLStore>: ImportNotes {
             let lists = try connection.select(
                 "SELECT DISTINCT series FROM imports WHERE finish >= $1 AND start <= $2",
                 [.time(span.lowerBound), .time(span.upperBound)]
-            ) { Self.hashes(in: $0) }
+            ) { $0.hashes(0) }
             let noted = Set(lists.joined())
             var firstHeard: [Series: Instant] = [:]
             for (one, hash) in series where !noted.contains(hash) {
@@ -111,10 +119,10 @@ private struct ImportRows<Database: SQLStore>: ImportNotes {
                 WHERE marks > 0 AND closed = 0 AND finish >= $1 AND start <= $2 ORDER BY deed
                 """, [.time(span.lowerBound), .time(span.upperBound)]
             ) { stored -> ImportRow? in
-                let (found, start) = (Self.hashes(in: stored), stored.time(4))
+                let (found, start) = (stored.hashes(0), stored.time(4))
                 guard found.contains(where: marks.contains) else { return nil }
                 var row = ImportRow(id: stored.int64(2), part: stored.text(3), span: start...max(start, stored.time(5)))
-                (row.series, row.found) = (Set(Self.hashes(in: stored, at: 1)), Set(found))
+                (row.series, row.found) = (Set(stored.hashes(1)), Set(found))
                 return row
             }.compactMap(\.self)
         }
@@ -122,12 +130,14 @@ private struct ImportRows<Database: SQLStore>: ImportNotes {
 
     private static func note(of part: String, _ connection: Database.Connection) throws -> ImportNote? {
         try connection.select("SELECT found, closed FROM imports WHERE part = $1", [.text(part)]) {
-            $0.bool(1) ? ImportNote.closed : .open(found: Set(hashes(in: $0)))
+            $0.bool(1) ? ImportNote.closed : .open(found: Set($0.hashes(0)))
         }.first
     }
+}
 
-    private static func hashes(in row: some SQLRow, at column: Int32 = 0) -> [UInt64] {
-        (row.isNull(column) ? [] : row.bytes(column)).withUnsafeBytes { bytes in
+extension SQLRow {
+    func hashes(_ column: Int32) -> [UInt64] {
+        (isNull(column) ? [] : bytes(column)).withUnsafeBytes { bytes in
             (0..<bytes.count / 8).map {
                 UInt64(littleEndian: bytes.loadUnaligned(fromByteOffset: 8 * $0, as: UInt64.self))
             }

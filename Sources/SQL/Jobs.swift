@@ -111,6 +111,7 @@ extension SQLStore {
                         SELECT id FROM ticks WHERE total < $1 ORDER BY total DESC, id DESC LIMIT 1)
                     ORDER BY total, id LIMIT $2)
                 """, [.int64(oldest), .int64(SQLLimits.forgottenTicksMax)])
+            try ImportClaims.forgetOld(at: tick.through, connection)
         }
     }
 

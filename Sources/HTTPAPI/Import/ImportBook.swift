@@ -16,7 +16,13 @@ struct ImportBook {
         var warning: String?
     }
 
-    private typealias Stored = (series: Series, keys: [UInt64: ReadingChoice.Key], isWhole: Bool)
+    private struct Stored {
+        let series: Series
+        /// The marks of the part's readings, with each number that a word may get.
+        let marks: Set<UInt64>
+        var keys: [UInt64: ReadingChoice.Key] = [:]
+        var isWhole = false
+    }
 
     private let handlers: Handlers
     private let caller: Caller
@@ -51,8 +57,18 @@ struct ImportBook {
     }
 
     func announce(_ part: ImportPart) async throws(Problem) {
-        let found = Set(try await stored(part).flatMap(\.keys.keys))
-        do { try await note(part, found: found) } catch { throw handlers.problem(of: error) }
+        let stored = try await stored(part)
+        let roles = handlers.node.names.roles
+        let coming = stored.filter { roles.role(of: $0.series) != .dropped }
+        let missing = Dictionary(coming.map { ($0.series, $0.marks.subtracting($0.keys.keys)) }) { $0.union($1) }
+        var row = ImportRow(id: newID(), part: part.id, span: part.span)
+        row.series = Set(part.series.map { ImportPart.seed(of: $0.series) })
+        do {
+            row.found = try await notes.claim(missing, for: row).union(stored.flatMap(\.keys.keys))
+            try await put(row)
+        } catch {
+            throw handlers.problem(of: error)
+        }
     }
 
     func undo(_ part: ImportPart, _ ledger: FlockLedger) async throws(Problem) -> Undone {
@@ -75,7 +91,7 @@ struct ImportBook {
                 done.warning = "a stopped node may hold more readings of this import, so start that node"
             case .open:
                 // In the other order, a repeat after a crash would delete the shared readings.
-                try await note(part, found: nil)
+                try await put(ImportRow(id: 0, part: part.id, span: part.span))
                 for heir in heirs { try await put(heir) }
             case .closed: break
             }
@@ -91,7 +107,7 @@ struct ImportBook {
         async throws(StoreError) -> ([ImportRow], Set<UInt64>)
     {
         guard case .open(let found) = note else { return ([], []) }
-        let added = Set(stored.flatMap(\.keys.keys)).subtracting(found)
+        let added = Set(stored.flatMap(\.marks)).subtracting(found)
         var (heirs, rest) = ([ImportRow](), added)
         for var row in try await notes.rows(finding: added, within: span) where !row.found.isDisjoint(with: rest) {
             (row.found, rest) = (row.found.subtracting(rest), rest.subtracting(row.found))
@@ -111,17 +127,12 @@ struct ImportBook {
         }
     }
 
-    /// - Parameter found: nil once the part is undone.
-    private func note(_ part: ImportPart, found: Set<UInt64>?) async throws(StoreError) {
-        var row = ImportRow(id: 0, part: part.id, span: part.span)
-        if let found { (row.series, row.found) = (Set(part.series.map { ImportPart.seed(of: $0.series) }), found) }
-        try await put(row)
-    }
+    private func newID() -> Deed.ID { Deed.id(at: handlers.node.receiptTime(), salt: .random(in: 0 ... .max)) }
 
     /// Writes the row as a new version.
     private func put(_ row: ImportRow) async throws(StoreError) {
         var row = row
-        row.id = Deed.id(at: handlers.node.receiptTime(), salt: .random(in: 0 ... .max))
+        row.id = newID()
         row = try await notes.put(row)
         await handlers.settings.witness?.keep(.note(row))
     }
@@ -135,36 +146,47 @@ struct ImportBook {
             for case let word? in Set(list.states ?? []) {
                 numbers[word] = gate.place(Sample(series: list.series, state: word)) { _ in false }.value
             }
-            do { all.append(try await stored(list, numbers: numbers)) } catch {
+            let wanted = Self.marks(of: list) { numbers[$0] }
+            var one = Stored(
+                series: list.series,
+                marks: numbers.isEmpty ? wanted : wanted.union(Self.marks(of: list, StateWord.code)))
+            do { one.keys = try await keys(in: list, among: wanted) } catch {
                 guard error.code == .unknownSeries else { throw handlers.problem(of: error) }
             }
+            one.isWhole = one.keys.count == wanted.count
+            all.append(one)
         }
         return all
     }
 
+    private static func marks(of list: ImportPart.List, _ number: (String) -> Double?) -> Set<UInt64> {
+        let seed = ImportPart.seed(of: list.series)
+        return Set(
+            list.times.indices.map {
+                ImportPart.mark(
+                    time: list.times[$0], value: list.states?[$0].flatMap(number) ?? list.values[$0], seed: seed)
+            })
+    }
+
     /// Asks the store itself, because a node's history hides struck readings and shows those of a replaced device.
-    private func stored(_ list: ImportPart.List, numbers: [String: Double]) async throws(StoreError) -> Stored {
+    private func keys(in list: ImportPart.List, among wanted: Set<UInt64>) async throws(StoreError) -> [UInt64:
+        ReadingChoice.Key]
+    {
         let (seed, limit) = (ImportPart.seed(of: list.series), HTTPLimits.historyPageMax)
-        var (found, wanted, rest) = ([UInt64: ReadingChoice.Key](), Set<UInt64>(), list.times[...])
+        var (found, rest) = ([UInt64: ReadingChoice.Key](), list.times[...])
         var after: HistoryPoint?
         while let from = rest.first, let last = rest.last {
             let page = try await readings.history(
                 of: list.series, from: Instant(microseconds: from), to: Instant(microseconds: last + 1),
                 after: after?.time.microseconds == from ? after : nil, limit: limit)
             guard let end = page.last else { break }
-            if wanted.isEmpty {
-                for (index, time) in list.times.enumerated() {
-                    let value = list.states?[index].flatMap { numbers[$0] } ?? list.values[index]
-                    wanted.insert(ImportPart.mark(time: time, value: value, seed: seed))
-                }
-            }
             for point in page {
                 let mark = ImportPart.mark(time: point.time.microseconds, value: point.value, seed: seed)
                 if wanted.contains(mark) { found[mark] = ReadingChoice.Key(time: point.time, value: point.value) }
             }
             (after, rest) = (end, page.count < limit ? [] : rest.drop { $0 < end.time.microseconds })
         }
-        return (list.series, found, !found.isEmpty && found.count == wanted.count)
+        return found
     }
 }
 

@@ -290,11 +290,11 @@ enum SQLiteMigrations {
         shelvingAuthors, keptDevices, SilenceTable.causes, RecordTable.addition,
         SQLDialect.sqlite.faultTables, JobTable.steadyClock(.sqlite), RetiredDevices.addition(.sqlite),
         LimitTable.states, ReadingTables.addition, SetupTable.addition, JournalTable.addition(.sqlite),
-        MemberTable.addition(.sqlite),
-        StoreProof.addition(.sqlite), ImportTable.addition(.sqlite), PlantSchema.addition(.sqlite),
-        SQLDialect.sqlite.turnColumns, ActTable.addition(.sqlite), SQLDialect.sqlite.receiptColumns,
-        SQLDialect.sqlite.findingColumns, MemberTable.endings,
+        MemberTable.addition(.sqlite), StoreProof.addition(.sqlite), ImportTable.addition(.sqlite),
+        PlantSchema.addition(.sqlite), SQLDialect.sqlite.turnColumns, ActTable.addition(.sqlite),
+        SQLDialect.sqlite.receiptColumns, SQLDialect.sqlite.findingColumns, MemberTable.endings,
         SQLDialect.sqlite.addition(ofTime: "other_since", to: "faults"),
         SQLDialect.sqlite.addition(ofTime: "deferred_start", to: "alerts"), UnscoredTable.addition,
+        ImportClaims.addition(.sqlite),
     ]
 }

@@ -13,7 +13,7 @@ struct ImportCommand: AsyncParsableCommand {
             A file has a column for each metric, or columns for device, metric, time and value, and may be gzip. The \
             command recognises encoding, separator, title lines, dates and numbers. It reads all files before it sends \
             anything, and stops with the name of an option if one is ambiguous. Readings are sent oldest first and raise \
-            no alerts. Repeating an import stores nothing twice.
+            no alerts, unless they are recent or continue a live series. Repeating an import stores nothing twice.
 
             \(ClientAccess.help)
 
@@ -99,6 +99,9 @@ struct ImportCommand: AsyncParsableCommand {
         if done.kept > 0 {
             StandardOutput.put(
                 "Kept \(done.kept) that this import is not known to have added, or that another import brought too.")
+            if done.announced {
+                StandardError.put("An import that was stopped counts too. Undo that one, or add --all-equal.")
+            }
         }
         if let warning = done.warning { throw Failure("\(warning). Then run the command again") }
         if done.kept > 0, !done.announced {

@@ -82,6 +82,41 @@ extension Serial {
             }
         }
 
+        @Test func importsThatRunTogetherShareTheirReadings() throws {
+            let folder = try TemporaryFolder()
+            let node = try NodeProcess.ready(at: Nodes.place(in: folder))
+            func post(_ path: String, _ body: String) throws -> String {
+                _ = try node.waitForLedger { $0.pending == 0 }
+                return try HTTPConnection(port: node.port).ask(
+                    "POST", path, headers: [("Content-Type", "application/json")], body: Array(body.utf8)
+                ).text
+            }
+            func part(_ name: String) -> String {
+                #"{"digest":"\#(name)","series":[{"device_id":"d","type":"t","times":[1700000000000000],"values":[4]}]}"#
+            }
+            func bring(_ names: String...) throws {
+                for name in names { #expect(try post("/import/announce", part(name)) == "{}") }
+                _ = try post("/data", #"{"device_id":"d","timestamp":1700000000,"metrics":[{"type":"t","value":4}]}"#)
+            }
+            for (first, last) in [("a", "b"), ("b", "a")] {
+                try bring("a", "b")
+                #expect(try post("/import/undo", part(first)).contains(#""deleted":0,"kept":1"#))
+                #expect(try post("/import/undo", part(last)).contains(#""deleted":1,"kept":0"#))
+            }
+            try bring("a")
+            _ = try node.waitForLedger { $0.pending == 0 }
+            _ = try HTTPConnection(port: node.port).ask("DELETE", "/devices/d")
+            _ = try post("/import/announce", part("c"))
+            _ = try post("/data", #"{"device_id":"d","timestamp":1600000000,"metrics":[{"type":"t","value":4}]}"#)
+            _ = try node.waitForLedger { $0.pending == 0 }
+            let elsewhere = try HTTPConnection(port: node.port).ask(
+                "DELETE", "/history?device_id=d&type=t&from=1600000000&to=1600000001")
+            #expect(elsewhere.text.contains(#""deleted":1"#))
+            try bring("e")
+            #expect(try post("/import/undo", part("e")).contains(#""deleted":0,"kept":1"#))
+            #expect(try post("/import/undo", part("c")).contains(#""deleted":1,"kept":0"#))
+        }
+
         @Test(.needs(.releasedData), .needs(.xz)) func anImportOfTheLastReleaseGoesAndLiveReadingsStay() throws {
             let flock = try FlockProcess(1, folder: TemporaryFolder())
             let (old, new) = (flock.folder.file("old"), try Programs.starling())

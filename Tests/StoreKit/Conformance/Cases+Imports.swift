@@ -4,7 +4,29 @@ import Telemetry
 import Testing
 
 extension ConformanceCase {
-    static let imports: [ConformanceCase] = [.init("an import's note keeps what was there first", notesAreKept)]
+    static let imports: [ConformanceCase] = [
+        .init("an import's note keeps what was there first", notesAreKept),
+        .init("only one import claims a reading", claimsAreApart),
+    ]
+
+    private static func claimsAreApart(_ store: any Store) async throws {
+        let notes = try #require(ImportTable.notes(in: store))
+        @Sendable func row(_ part: String, hour: Int64) -> ImportRow {
+            let time = Make.time(0).advanced(byMicroseconds: hour * 3_600_000_000)
+            return ImportRow(id: Deed.id(at: time, salt: 0), part: part, span: Make.time(0)...Make.time(9))
+        }
+        @Sendable func claim(_ part: String, _ marks: Set<UInt64>, hour: Int64 = 0) async throws -> Set<UInt64> {
+            try await notes.claim([Make.series("d"): marks], for: row(part, hour: hour))
+        }
+        async let a = claim("a", [1, 2])
+        async let b = claim("b", [2, 3])
+        let first = try await [a, b]
+        #expect(Set(first) == [[], [2]])
+        #expect(try await [claim("a", [1, 2]), claim("b", [2, 3])] == first)
+        _ = try await notes.put(row("a", hour: 1))
+        #expect(try await claim("c", [1, 3], hour: 2) == [3])
+        #expect(try await claim("d", [1, 3], hour: 7) == [1])
+    }
 
     private static func notesAreKept(_ store: any Store) async throws {
         let (notes, span) = (try #require(ImportTable.notes(in: store, marksMax: 3)), Make.time(0)...Make.time(9))
