@@ -68,15 +68,12 @@ struct Messenger: Hashable, Sendable {
         closingAt = .distantPast
     }
 
-    /// Sends a fault from before a pause, unless the receivers have heard of it at its priority.
+    /// Sends a fault from before a pause, unless each receiver has heard of it at its priority.
     private mutating func follow(
         _ entry: AlertEntry, with fault: AnomalyEpisode, isNews: Bool, _ book: AlarmBook, _ step: inout Step
     ) {
-        let all = outbox.conversations[entry.episode.id].values
-        let told = all.flatMap(\.messages).filter { !$0.key.event.isEnd }
-        let isReturn =
-            !all.isEmpty && all.compactMap(\.lastWord).allSatisfy { $0.key.event.isEnd && $0.created < fault.start }
-        let isUntold = isReturn || told.compactMap(\.priority).max() ?? .high < fault.finding.priority ?? .low
+        let told = outbox.conversations[entry.episode.id]
+        let isUntold = book.context.settings.targets.contains { told[$0.id]?.lacks(fault) == true }
         let alarm = isUntold ? Alarm(entry.alert) : book.context.alarm(of: entry.written(.told))
         guard entry.fate == .told,
             book.context.pauses.hold(on: alarm, isKnown: isUntold || isNews, at: step.time) != nil

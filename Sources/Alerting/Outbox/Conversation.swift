@@ -60,6 +60,13 @@ package struct Conversation: Hashable, Sendable {
         return lastWord?.key.event.isEnd == isOver && newest?.key.event.isEnd != isOver ? newest : lastWord
     }
 
+    /// Whether the receiver last heard of an end before this fault, or never of its priority.
+    func lacks(_ fault: AnomalyEpisode) -> Bool {
+        if let lastWord, lastWord.key.event.isEnd, lastWord.created < fault.start { return true }
+        return messages.filter { !$0.key.event.isEnd }.compactMap(\.priority).max() ?? .high < fault.finding.priority
+            ?? .low
+    }
+
     /// A time that is later than those of all messages, even if the clock went back.
     func next(at time: Instant) -> Instant {
         messages.reduce(time) { max($0, Self.place(of: $1).1.advanced(byMicroseconds: 1)) }

@@ -24,6 +24,8 @@ import Testing
     @Test(arguments: [920_110, 920_113, 920_298])
     func aRiseFromBeforeWorkIsTold(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed, hasVat: false)) }
 
+    @Test func aRemovedReceiverKeepsNoFaultFromTheOthers() { expectNoFinding(in: OracleWorld(seed: 938_492)) }
+
     /// The store has a normal verdict on a value beyond its limit, or a silence returns and lasts longer than before.
     @Test(arguments: [6, 7, 42, 73])
     func aLastingFaultHasNotRecovered(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
