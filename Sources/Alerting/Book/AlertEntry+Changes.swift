@@ -119,7 +119,8 @@ extension AlertEntry {
         // After a clock went back, a new worst reading seems to be older than the alarm's return.
         let since = max(old.through, old.news?.start ?? .distantPast)
         let isPresent = new.peak >= since || (new.end == nil && new.score > old.episode.score)
-        if isPresent, isWorse || present.map({ new.score > $0.score }) == true {
+        if isPresent, isWorse || present.map({ new.score > $0.score }) ?? (isRestored && old.episode.peak < old.through)
+        {
             present = new
         }
         if isEarlier { alert.through = new.start }

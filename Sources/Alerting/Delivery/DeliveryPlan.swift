@@ -67,7 +67,7 @@ package final class DeliveryPlan {
         let start = conversation.lastWord(ofAlarmOver: alarm.isOver).flatMap { $0.key.event.isEnd ? nil : $0 }
         if mayStart {
             if let start {
-                if let occasion = change(since: start) ?? news(since: start, in: conversation)
+                if let occasion = change(since: start, in: conversation) ?? news(since: start, in: conversation)
                     ?? (conversation.mayHaveEnded ? .returned : nil)
                 {
                     guard let pause else { return .start(occasion) }
@@ -102,7 +102,7 @@ package final class DeliveryPlan {
     }
 
     /// How the alarm has become worse than the message says.
-    private func change(since message: AlertDelivery) -> Occasion? {
+    private func change(since message: AlertDelivery, in conversation: Conversation) -> Occasion? {
         let isFresh = age(of: message) < limits.riseIsNewsAfter
         // Nearly every far value is low at first and medium two minutes later.
         if alert.priority > message.priority ?? alert.priority,
@@ -123,6 +123,12 @@ package final class DeliveryPlan {
         let grown = age(of: message) < limits.growthIsNewsAfter ? growth.area : growth.devices
         if message.created < grown, grown <= time, !alarm.isOver, isUnseen { return .worse }
         guard let told = message.value, told != alert.episode.value, !alarm.isOver else { return nil }
+        // A new sender has only the worst reading of all, which may be that of an occurrence whose end was told.
+        if alert.episode.peak < alert.through,
+            conversation.messages.contains(where: { $0.key.event.isEnd && $0.value == alert.episode.value })
+        {
+            return nil
+        }
         let wasSeen = alarm.acknowledgement != nil
         let times =
             wasSeen
