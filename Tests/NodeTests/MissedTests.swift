@@ -10,7 +10,7 @@ import Testing
 @testable import Node
 @testable import Pipeline
 
-/// Stored readings of a series without a limit, which its owner has missed.
+/// Stored readings of a series that its owner has missed.
 @Suite(.timeLimit(.minutes(5))) struct MissedTests {
     private let store = MemoryStore()
     private let series = DeriverTests.series("a")
@@ -65,6 +65,24 @@ import Testing
             return state(on: owner)?.value
         }
         #expect(value == shown && spansCount == 0)
+    }
+
+    @Test(arguments: [(200, 7.0, 200), (300, 1, 300), (90_000, 1, 200)])
+    func anOvertakenBreachOfTheLastDayIsLookedAt(ago: Int64, shown: Double, searchedAgo: Int64) async {
+        put(7, ago: ago)
+        await DeriverTests.scoring(on: store).whenLocal { owner in
+            let limit = AlarmLimit(
+                id: "a", metric: series.metric, devices: .all, low: nil, high: 5, patience: 0, priority: .high)
+            owner.models.limits = LimitIndex([limit])
+            inherit(on: owner)
+            var search = MissedSearch()
+            await search.look(on: owner, isRound: false)
+            #expect(state(on: owner)?.value == shown)
+            let later = owner.clock.moment.advanced(byMicroseconds: 60_000_000)
+            let news = owner.slots[Int(Slot(of: series.device).number)].takeFaults(
+                later, noticed: time(ago: -60), limits: LimitIndex([limit]))
+            #expect(news.quiet[series].map { now.microseconds(since: $0) / 1_000_000 } == searchedAgo)
+        }
     }
 
     @Test func aReadingFromTheFutureComesUpAgainAtItsTime() async {

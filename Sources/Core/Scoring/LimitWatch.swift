@@ -168,3 +168,7 @@ extension LimitWatch {
         guard rest.isEmpty else { return nil }
     }
 }
+
+extension [AlarmLimit] {
+    func areBroken(by value: Double) -> Bool { contains { !$0.holds(value) } }
+}

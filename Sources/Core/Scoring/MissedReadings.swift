@@ -47,7 +47,7 @@ struct MissedReadings {
             last.result == .unscored
             ? !state.rhythm.isRegular || pause > state.silentAfter
             : isAwaited && last.time <= scoredUntil && pause > SeriesState.firstLookBack
-                && known.contains { !$0.holds(last.value) }
+                && known.areBroken(by: last.value)
         return isMissed ? beforeStep + [last] : beforeStep
     }
 }

@@ -194,7 +194,7 @@ extension SeriesState {
         let late =
             watch.isBreached ? Vigil.Late(limits: watch, time: reading.time, value: reading.value, moment: now) : nil
         keepVigil { $0.late = late }
-        if late != nil { suspect(late: reading, known) }
+        if late != nil { suspect(lateAt: reading.time, known) }
         guard let broken else {
             if let last, last.time < reading.time,
                 let fault = fault(

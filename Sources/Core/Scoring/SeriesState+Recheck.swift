@@ -35,7 +35,7 @@ struct Recheck: Hashable, Sendable {
         let points = ties.ordered(points, known)
         let first = points.prefix { $0.time == from }
         guard first.count > 1, !first.contains(where: { $0.result == .unscored }) else { return points }
-        let held = first.filter { point in known.contains { !$0.holds(point.value) } == limits.isBreached }
+        let held = first.filter { known.areBroken(by: $0.value) == limits.isBreached }
         return held.isEmpty ? points : held + points.dropFirst(first.count)
     }
 
@@ -76,11 +76,11 @@ extension SeriesState {
     }
 
     /// Notes the span around a late reading that breaks a limit. Only the store knows its neighbours.
-    mutating func suspect(late reading: Arrival, _ known: [AlarmLimit]) {
+    mutating func suspect(lateAt late: Instant, _ known: [AlarmLimit]) {
         let patience = min(known.map(\.patience).max() ?? 0, ReadingBatch.bufferedAgeMax)
-        let isCovered = vigil?.rechecks.last.map { !$0.isBeforeStep && $0.from < reading.time } == true
-        let from = isCovered ? reading.time : reading.time.advanced(byMicroseconds: -patience)
-        suspect(from: from, limits.begun(by: from), through: time ?? reading.time, isMissed: true)
+        let isCovered = vigil?.rechecks.last.map { !$0.isBeforeStep && $0.from < late } == true
+        let from = isCovered ? late : late.advanced(byMicroseconds: -patience)
+        suspect(from: from, limits.begun(by: from), through: time ?? late, isMissed: true)
     }
 
     mutating func suspect(from: Instant, _ limits: LimitWatch, through: Instant, isMissed: Bool) {

@@ -66,7 +66,7 @@ package struct MissedSearch {
             var done: [UnscoredSpan] = []
             for span in page where RollCall.states(of: owner.slot(of: span.series.device)) != nil {
                 if !waiting.contains(span) {
-                    guard (try? await Self.compareNewest(with: span, on: owner)) != nil else { continue }
+                    guard (try? await Self.checkOvertaken(in: span, on: owner)) != nil else { continue }
                     roll.suspect(span.series, now: owner.clock.moment)
                     Deriving.note(found: span.times, of: span.series, on: owner)
                 }
@@ -81,18 +81,22 @@ package struct MissedSearch {
         waiting = staying
     }
 
-    /// Every other search begins after the time of a series' newest reading.
-    private static func compareNewest(with span: UnscoredSpan, on owner: isolated Scoring) async throws {
+    private static func checkOvertaken(in span: UnscoredSpan, on owner: isolated Scoring) async throws {
         let series = span.series
-        guard let time = owner.slot(of: series.device).series?[series]?.time, span.times.contains(time),
-            !owner.models.limits.limits(of: series).isEmpty
+        guard
+            let times = OvertakenReadings.times(
+                within: span.times, of: series, in: owner.slot(of: series.device), owner.models)
         else { return }
-        let points = try await owner.store.history(
-            of: series, from: time, to: time.advanced(byMicroseconds: 1), after: nil, limit: SlotCore.pointsMax)
-        _ = take(points, of: series, on: owner) { slot, models, _ in
-            Ties.takeMissed(among: points, of: series, into: &slot, models)
-            return []
-        }
+        var page: [HistoryPoint] = []
+        repeat {
+            page = try await owner.store.history(
+                of: series, from: times.lowerBound, to: times.upperBound.advanced(byMicroseconds: 1), after: page.last,
+                limit: SlotCore.pointsMax)
+            _ = take(page, of: series, on: owner) { slot, models, _ in
+                OvertakenReadings.take(page, of: series, into: &slot, models)
+                return []
+            }
+        } while page.count == SlotCore.pointsMax
     }
 
     private mutating func answer(

@@ -22,12 +22,16 @@ struct OracleStore {
     private var shelved: [AlertID] = []
     var mutes: [Mute] = []
     var work: [Shelving] = []
+    var unscored: [Series: ClosedRange<Instant>] = [:]
 
     // MARK: Writing
 
     mutating func add(_ row: Row, to series: Series) {
         let place = readings[series]?.lastIndex { $0.time <= row.time }.map { $0 + 1 } ?? 0
         readings[series, default: []].insert(row, at: place)
+        guard row.verdict.result == .unscored else { return }
+        let span = unscored[series] ?? row.time...row.time
+        unscored[series] = min(span.lowerBound, row.time)...max(span.upperBound, row.time)
     }
 
     /// - Returns: The rows of unknown series.

@@ -14,6 +14,15 @@ struct OracleOwner {
     var quiet: [Series: Instant] = [:]
     /// The series that the live feed has reported as silent.
     var silent: Set<Series> = []
+
+    mutating func readSpans(in store: inout OracleStore, _ models: ModelRegistry) {
+        guard !store.unscored.isEmpty, RollCall.states(of: slot) != nil else { return }
+        for (series, span) in exchange(&store.unscored, with: [:]).sorted(by: { $0.key < $1.key }) {
+            guard let times = OvertakenReadings.times(within: span, of: series, in: slot, models) else { continue }
+            let points = store.history(of: series, from: times.lowerBound).filter { times.contains($0.time) }
+            OvertakenReadings.take(points, of: series, into: &slot, models)
+        }
+    }
 }
 
 /// Mirrors the ingest path and the driver `Scoring`.
@@ -163,6 +172,7 @@ extension OracleWorld {
             store.note(faults: faults)
             if !losesReply() { owner?.faults = [] }
         }
+        owner?.readSpans(in: &store, models)
         catchUp()
         if owner?.silences.isEmpty == false || owner?.silenceEnds.isEmpty == false { tellSilences() }
         guard age.isMultiple(of: Self.flushEvery) else { return }

@@ -1,0 +1,38 @@
+package import Detection
+package import Ports
+package import Telemetry
+
+/// Checks the unscored readings of a watched series that are not newer than its state. Every other search begins after that.
+package enum OvertakenReadings {
+    /// The part of a span to read. Readings more than a day before the newest are history.
+    package static func times(
+        within span: ClosedRange<Instant>, of series: Series, in slot: SlotCore, _ models: ModelRegistry
+    ) -> ClosedRange<Instant>? {
+        guard let state = slot.series?[series], let time = state.time, !state.verdict.isLate,
+            !models.limits.limits(of: series).isEmpty
+        else { return nil }
+        let day = time.advanced(byMicroseconds: -ReadingBatch.bufferedAgeMax)...time
+        return span.overlaps(day) ? span.clamped(to: day) : nil
+    }
+
+    /// A value that breaks a limit has its span checked again. If it has the time of the newest, it replaces a good value.
+    package static func take(
+        _ points: [HistoryPoint], of series: Series, into slot: inout SlotCore, _ models: ModelRegistry
+    ) {
+        guard var open = slot.takeOpen() else { return }
+        defer { slot.state = .open(open) }
+        guard let state = open.series[series], let time = state.time, !state.verdict.isLate else { return }
+        let known = models.limits.limits(of: series)
+        let breaches = points.filter { $0.result == .unscored && known.areBroken(by: $0.value) }
+        let waiting = state.vigil?.rechecks ?? []
+        if let first = breaches.first(where: { point in
+            !waiting.contains { $0.from <= point.time && point.time <= $0.through }
+        }), first.time < time {
+            open.series[series]?.suspect(lateAt: first.time, known)
+            open.series[series]?.unsaved.noteNews()
+        }
+        guard !known.areBroken(by: state.value), let tie = breaches.last(where: { $0.time == time }) else { return }
+        Replacement(Reading(series: series, time: time, value: tie.value), state.verdict).apply(
+            to: &open, &slot.faults, models)
+    }
+}
