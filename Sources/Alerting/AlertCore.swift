@@ -80,6 +80,8 @@ package struct AlertCore: Hashable, Sendable {
     package private(set) var isSender = false
     private var book: AlarmBook
     private var messenger: Messenger
+    /// What `note` has found for the next step.
+    private var swings: [Series: AnomalyEpisode] = [:]
     private var watch = StoreWatch()
     private var reviewAt = Moment(microseconds: .min)
 
@@ -153,6 +155,7 @@ package struct AlertCore: Hashable, Sendable {
         let own = LiveReading.rows(rows, of: book.lines.keys.map(\.series)).filter { !$0.metric.isSilent }
         messenger.note(own, at: now)
         FeedIntake.checkRecoveries(in: own, &book, now: now)
+        for row in own { if let fault = FeedIntake.swing(in: row, book) { swings[row.series] = fault } }
     }
 
     package func ends(shownBy rows: [LiveReading], now: Moment) -> [AnomalyEpisode] {
@@ -165,6 +168,11 @@ package struct AlertCore: Hashable, Sendable {
     package mutating func handle(_ event: Event, now: Moment, at time: Instant) -> [Effect] {
         var step = Step(moment: now, time: time)
         if !event.isAnswer { messenger.outbox.discardRankings() }
+        if !swings.isEmpty {
+            for fault in exchange(&swings, with: [:]).values.sorted(by: { $0.isBefore($1) }) {
+                book.take(turn: fault, &step)
+            }
+        }
         switch event {
         case .tick: break
         case .sending(let isSender): send(isSender, step)

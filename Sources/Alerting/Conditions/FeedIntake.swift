@@ -131,6 +131,26 @@ enum FeedIntake {
         }
     }
 
+    /// The further fault of a learned alarm that was seen, and whose value is now unusual on the other side. It comes once,
+    /// so that a second *Seen* quiets a series that keeps swinging.
+    static func swing(in row: LiveReading, _ book: AlarmBook) -> AnomalyEpisode? {
+        guard row.metric.verdict.result == .anomaly, row.metric.verdict.priority == nil,
+            let entry = book.lines[AlertLine(row.series, .anomaly)].last(where: { !$0.isOver }),
+            !entry.episode.isWatchedFault, !entry.episode.finding.isRate, entry.alert.news == nil,
+            let seen = book.context.handled[entry.episode.id]?.acknowledgement, seen.acceptedThrough == nil,
+            let usual = entry.episode.usual.first
+        else { return nil }
+        let (before, value) = (seen.value ?? entry.episode.value, row.metric.value)
+        let width = usual.upperBound - usual.lowerBound
+        let hasSwung =
+            before > usual.upperBound
+            ? value < usual.lowerBound - width : before < usual.lowerBound && value > usual.upperBound + width
+        guard hasSwung, !entry.episode.usual.contains(where: { $0.contains(value) }) else { return nil }
+        var fault = AnomalyEpisode(live: row, start: row.metric.time)
+        fault.isFurther = true
+        return fault
+    }
+
     private static func noteSide(of row: LatestMetric, in line: AlertLine, _ book: inout AlarmBook) {
         for (index, entry) in book.lines[line].enumerated() {
             guard let side = entry.episode.limitSide else { continue }

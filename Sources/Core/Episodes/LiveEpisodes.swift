@@ -162,7 +162,7 @@ extension LiveReading {
 }
 
 extension AnomalyEpisode {
-    fileprivate init(live reading: LiveReading, start: Instant) {
+    package init(live reading: LiveReading, start: Instant) {
         let metric = reading.metric
         self.init(
             id: .anomaly(of: reading.series, from: start), kind: .anomaly, series: reading.series, start: start,

@@ -139,6 +139,25 @@ struct TurnTests {
         #expect(site.hear(8.5).isEmpty && site.state == .acknowledged)
     }
 
+    @Test func aLearnedAlarmThatSwingsAfterItWasSeenRingsOnce() {
+        var site = SiteBench()
+        var finding = Finding.unknown(by: Detector.untrained.id)
+        finding.add(usual: [19...21])
+        func hear(_ value: Double) -> [BodyText] {
+            site.verdict = Verdict(
+                result: .anomaly, score: value > 20 ? 0.9 : 0.7, model: Detector.untrained.id, isLate: false
+            ).with(finding)
+            return site.hear(value)
+        }
+        #expect(hear(60).count == 1)
+        site.see()
+        #expect([55, 18.5].flatMap(hear).isEmpty && site.state == .acknowledged)
+        #expect(hear(5).map { $0.has("value", "5") } == [true])
+        #expect(site.state == .open)
+        site.see()
+        #expect([60, 5, 60, 5].flatMap(hear).isEmpty && site.state == .acknowledged)
+    }
+
     @Test func aRiseIsOneMessage() {
         var site = SiteBench(Self.limit(high: 8), Self.limit(high: 6, .low))
         site.hear(7)
