@@ -137,7 +137,8 @@ struct AlertEntry: Hashable, Sendable {
     /// Whether the owner's word weighs more than an end that the store shows.
     ///
     /// An end from before that word, or in the future, is probably a reading with a misleading time. The word then counts
-    /// until a next owner has had time to repeat it. A stored alarm stands for the word that an earlier sender had.
+    /// until a next owner has had time to repeat it. A stored alarm stands for the word that an earlier sender had,
+    /// and so does the record of a series' silence.
     /// - Parameter informed: Since when the store answers, which a next owner needs.
     func outlasts(_ end: Instant, informed: Moment, _ limits: AlertLimits, _ step: Step) -> Bool {
         guard !isOver else { return false }
@@ -152,6 +153,8 @@ struct AlertEntry: Hashable, Sendable {
             if isAhead || lead > limits.goneAfter { patience = limits.standsFor }
             // An owner takes longer to notice a silence again.
             if episode.kind == .silence, patience > 0 || end < episode.peak { patience = limits.goneAfter }
+        } else if episode.isSilenceOfSeries, lead > limits.goneAfter {
+            patience = limits.goneAfter
         }
         if stands(at: step.moment, limits) || step.moment.microseconds(since: max(confirmed, informed)) < patience {
             return true

@@ -35,7 +35,7 @@ import Testing
     /// A new owner finds an old reading, or a stored one has a misleading time.
     @Test(arguments: [
         930_004, 930_235, 930_509, 930_575, 930_806, 930_833, 931_097, 931_277, 931_292, 931_670, 931_757,
-        931_818, 931_885, 931_916, 932_007, 932_091, 930_322, 932_032, 932_095, 933_301,
+        931_818, 931_885, 931_916, 932_007, 932_091, 930_322, 932_032, 932_095, 933_301, 939_980,
     ])
     func anOldReadingIsNoRecovery(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
 
