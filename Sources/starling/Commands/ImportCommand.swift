@@ -100,7 +100,7 @@ struct ImportCommand: AsyncParsableCommand {
             StandardOutput.put(
                 "Kept \(done.kept) that this import is not known to have added, or that another import brought too.")
             if done.announced {
-                StandardError.put("An import that was stopped counts too. Undo that one, or add --all-equal.")
+                StandardError.put("If another import of these readings was stopped, undo that one too.")
             }
         }
         if let warning = done.warning { throw Failure("\(warning). Then run the command again") }
