@@ -24,8 +24,11 @@ package enum ImportClaims {
         return ("import_claims", "marks", script)
     }
 
-    /// See `ImportNotes.claim`. A later deletion in its span ends a claim, because it may have taken the claimed readings.
-    static func claim(_ marks: [Series: Set<UInt64>], for row: ImportRow, _ connection: some SQLConnection) throws
+    /// See `ImportNotes.claim`.
+    static func claim(
+        _ marks: [Series: Set<UInt64>], for row: ImportRow, erased: (ReadingChoice) -> Set<UInt64>,
+        _ connection: some SQLConnection
+    ) throws
         -> Set<UInt64>
     {
         if connection.dialect.locksRows { try connection.run("LOCK TABLE import_claims IN EXCLUSIVE MODE", []) }
@@ -38,18 +41,17 @@ package enum ImportClaims {
             ]
             let rivals = try connection.select(
                 """
-                SELECT marks, deed, start, finish FROM import_claims
+                SELECT marks, deed FROM import_claims
                 WHERE part <> $1 AND device = $2 AND metric = $3 AND finish >= $4 AND start <= $5
                 """, key
             ) {
-                (
-                    marks: $0.hashes(0).filter(wanted.contains), deed: $0.int64(1),
-                    span: $0.time(2)...max($0.time(2), $0.time(3))
-                )
+                (marks: wanted.intersection($0.hashes(0)), deed: $0.int64(1))
             }
-            let shared = try rivals.filter {
-                try !$0.marks.isEmpty && !isErased(series, in: $0.span, after: $0.deed, connection)
-            }.flatMap(\.marks)
+            let shared = try rivals.filter { !$0.marks.isEmpty }.flatMap { rival in
+                try deletions(in: series, after: rival.deed, connection).reduce(rival.marks) {
+                    $0.subtracting(erased($1))
+                }
+            }
             taken.formUnion(shared)
             try connection.run(
                 """
@@ -60,15 +62,16 @@ package enum ImportClaims {
         return taken
     }
 
-    private static func isErased(
-        _ series: Series, in span: ClosedRange<Instant>, after deed: Deed.ID, _ connection: some SQLConnection
-    ) throws -> Bool {
+    private static func deletions(in series: Series, after deed: Deed.ID, _ connection: some SQLConnection) throws
+        -> [ReadingChoice]
+    {
         try connection.select(
             "SELECT body FROM deeds WHERE id > $1 AND device = $2", [.int64(deed), .text(series.device.text)]
-        ) { row -> Bool in
-            guard let erasure = DeedTable.row(row)?.asErasure else { return false }
-            return erasure.choice.map { $0.series == series && $0.range.overlaps(span) } ?? true
-        }.contains(true)
+        ) { row -> ReadingChoice? in
+            DeedTable.row(row)?.asErasure.map {
+                $0.choice ?? ReadingChoice(series, in: .distantPast ..< .distantFuture)
+            }
+        }.filter { $0.series == series }
     }
 
     static func release(_ undone: ImportRow, _ connection: some SQLConnection) throws {

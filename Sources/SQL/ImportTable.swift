@@ -84,8 +84,13 @@ private struct ImportRows<Database: SQLStore>: ImportNotes {
         }
     }
 
-    func claim(_ marks: [Series: Set<UInt64>], for row: ImportRow) async throws(StoreError) -> Set<UInt64> {
-        try await store.write("claiming an import's readings") { try ImportClaims.claim(marks, for: row, $0) }
+    func claim(
+        _ marks: [Series: Set<UInt64>], for row: ImportRow, erased: @escaping @Sendable (ReadingChoice) -> Set<UInt64>
+    ) async throws(StoreError) -> Set<UInt64> {
+        guard marks.values.contains(where: { !$0.isEmpty }) else { return [] }
+        return try await store.write("claiming an import's readings") {
+            try ImportClaims.claim(marks, for: row, erased: erased, $0)
+        }
     }
 
     func note(of part: String, span: ClosedRange<Instant>, series: [Series: UInt64]) async throws(StoreError)

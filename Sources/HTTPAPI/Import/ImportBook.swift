@@ -18,6 +18,7 @@ struct ImportBook {
 
     private struct Stored {
         let series: Series
+        let readings: [ReadingChoice.Key]
         /// The marks of the part's readings, with each number that a word may get.
         let marks: Set<UInt64>
         var keys: [UInt64: ReadingChoice.Key] = [:]
@@ -64,7 +65,8 @@ struct ImportBook {
         var row = ImportRow(id: newID(), part: part.id, span: part.span)
         row.series = Set(part.series.map { ImportPart.seed(of: $0.series) })
         do {
-            row.found = try await notes.claim(missing, for: row).union(stored.flatMap(\.keys.keys))
+            let claimed = try await notes.claim(missing, for: row) { Self.marks(of: coming, erasedBy: $0) }
+            row.found = claimed.union(stored.flatMap(\.keys.keys))
             try await put(row)
         } catch {
             throw handlers.problem(of: error)
@@ -95,6 +97,10 @@ struct ImportBook {
                 for heir in heirs { try await put(heir) }
             case .closed: break
             }
+        } catch .ownerAway {
+            throw .retryLater(
+                .overloaded, "\(StoreError.ownerAway.message): repeat the undo later",
+                seconds: HTTPLimits.retryAfterSeconds)
         } catch {
             throw handlers.problem(of: error)
         }
@@ -146,10 +152,12 @@ struct ImportBook {
             for case let word? in Set(list.states ?? []) {
                 numbers[word] = gate.place(Sample(series: list.series, state: word)) { _ in false }.value
             }
-            let wanted = Self.marks(of: list) { numbers[$0] }
+            let placed = Self.readings(of: list) { numbers[$0] }
+            let coded = numbers.isEmpty ? [] : Self.readings(of: list, StateWord.code)
+            let wanted = Self.marks(of: placed, in: list.series)
             var one = Stored(
-                series: list.series,
-                marks: numbers.isEmpty ? wanted : wanted.union(Self.marks(of: list, StateWord.code)))
+                series: list.series, readings: placed + coded,
+                marks: wanted.union(Self.marks(of: coded, in: list.series)))
             do { one.keys = try await keys(in: list, among: wanted) } catch {
                 guard error.code == .unknownSeries else { throw handlers.problem(of: error) }
             }
@@ -159,13 +167,21 @@ struct ImportBook {
         return all
     }
 
-    private static func marks(of list: ImportPart.List, _ number: (String) -> Double?) -> Set<UInt64> {
-        let seed = ImportPart.seed(of: list.series)
-        return Set(
-            list.times.indices.map {
-                ImportPart.mark(
-                    time: list.times[$0], value: list.states?[$0].flatMap(number) ?? list.values[$0], seed: seed)
-            })
+    private static func marks(of stored: [Stored], erasedBy choice: ReadingChoice) -> Set<UInt64> {
+        let own = stored.filter { $0.series == choice.series }.flatMap(\.readings)
+        return marks(of: own.filter { choice.keys?.contains($0) ?? choice.range.contains($0.time) }, in: choice.series)
+    }
+
+    private static func marks(of readings: [ReadingChoice.Key], in series: Series) -> Set<UInt64> {
+        let seed = ImportPart.seed(of: series)
+        return Set(readings.map { ImportPart.mark(time: $0.time.microseconds, value: $0.value, seed: seed) })
+    }
+
+    private static func readings(of list: ImportPart.List, _ number: (String) -> Double?) -> [ReadingChoice.Key] {
+        list.times.indices.map {
+            ReadingChoice.Key(
+                time: Instant(microseconds: list.times[$0]), value: list.states?[$0].flatMap(number) ?? list.values[$0])
+        }
     }
 
     /// Asks the store itself, because a node's history hides struck readings and shows those of a replaced device.

@@ -101,7 +101,7 @@ struct JournalKeeper: JournalService {
             }
             return true
         }
-        guard let taken else { throw StoreError(.unavailable, "the owner of \(choice.series.device) does not answer") }
+        guard let taken else { throw .ownerAway }
         return taken
     }
 

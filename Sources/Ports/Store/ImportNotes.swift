@@ -55,8 +55,11 @@ package protocol ImportNotes: Sendable {
     func put(_ row: ImportRow) async throws(StoreError) -> ImportRow
 
     /// Notes the marks that a part is about to add, because the store does not show them to another import yet.
+    /// - Parameter erased: Gives the part's marks that a deletion covers. That ends an earlier claim of them.
     /// - Returns: Those that another part has claimed first.
-    func claim(_ marks: [Series: Set<UInt64>], for row: ImportRow) async throws(StoreError) -> Set<UInt64>
+    func claim(
+        _ marks: [Series: Set<UInt64>], for row: ImportRow, erased: @escaping @Sendable (ReadingChoice) -> Set<UInt64>
+    ) async throws(StoreError) -> Set<UInt64>
 
     /// The open rows within a span that found any of these marks, oldest first.
     func rows(finding marks: Set<UInt64>, within span: ClosedRange<Instant>) async throws(StoreError) -> [ImportRow]

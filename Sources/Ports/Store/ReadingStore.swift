@@ -72,6 +72,12 @@ package protocol ReadingStore: Sendable {
     /// Removes these spans, except those to which a commit has added since.
     func forget(unscored spans: [UnscoredSpan]) async throws(StoreError)
 
+    /// The readings that commits have noted as backdated, by series and time.
+    func backdatedReadings(after last: Reading?, limit: Int) async throws(StoreError) -> [BackdatedReading]
+
+    /// Removes the notes of these readings.
+    func forget(backdated readings: [Reading]) async throws(StoreError)
+
     /// The `LatestRow.state` of each of these series that has one.
     func states(of series: [Series]) async throws(StoreError) -> [Series: [UInt8]]
 
@@ -214,4 +220,9 @@ package struct StoreError: Error, Hashable, Sendable, CustomStringConvertible {
     package func doing(_ what: String) -> StoreError { StoreError(code, "\(what): \(message)", cause: cause) }
 
     package var description: String { message }
+}
+
+extension StoreError {
+    /// A deletion has not begun, because it would leave the series' owner with a reading that is gone.
+    package static let ownerAway = StoreError(.unavailable, "the node that owns the device does not answer")
 }

@@ -16,7 +16,7 @@ extension ConformanceCase {
             return ImportRow(id: Deed.id(at: time, salt: 0), part: part, span: Make.time(0)...Make.time(9))
         }
         @Sendable func claim(_ part: String, _ marks: Set<UInt64>, hour: Int64 = 0) async throws -> Set<UInt64> {
-            try await notes.claim([Make.series("d"): marks], for: row(part, hour: hour))
+            try await notes.claim([Make.series("d"): marks], for: row(part, hour: hour)) { _ in [5] }
         }
         async let a = claim("a", [1, 2])
         async let b = claim("b", [2, 3])
@@ -26,6 +26,12 @@ extension ConformanceCase {
         _ = try await notes.put(row("a", hour: 1))
         #expect(try await claim("c", [1, 3], hour: 2) == [3])
         #expect(try await claim("d", [1, 3], hour: 7) == [1])
+
+        _ = try await claim("e", [4, 5], hour: 8)
+        let choice = ReadingChoice(Make.series("d"), in: Make.time(5)..<Make.time(6))
+        let erasure = Erasure(of: choice.series.device, choice, at: Make.time(9 * 3_600), salt: 0)
+        try await #require(store.continuity).redo(.erasure(erasure))
+        #expect(try await claim("f", [4, 5], hour: 10) == [4])
     }
 
     private static func notesAreKept(_ store: any Store) async throws {
