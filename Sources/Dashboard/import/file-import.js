@@ -26,7 +26,7 @@ function outcome(action, { state, readings, changed, kept, reason }) {
   const isImport = action === "import";
   if (state === "stopped") return t`Stopped: ${reason}. When that is mended, run it again.`;
   if (state === "broken") return t`Interrupted after ${count(changed)} of ${counted(readings, "reading")}. Run it again to be sure that it is complete${isImport ? t(", which stores nothing twice, or undo it") : ""}.`;
-  if (isImport) return t`Imported ${counted(changed, "reading")}. They raise no alarms.`;
+  if (isImport) return t`Imported ${counted(changed, "reading")}. Only recent ones can raise an alarm.`;
   if (kept) return t`Deleted ${count(changed)} of the ${counted(readings, "reading")} in the file.${t` Kept ${count(kept)} that this import is not known to have added, or that another import brought too.`} If a series has learned from them, relearn it on its device's page.`;
   if (changed === 0) return t("The node has none of these readings. Use the same options as for the import.");
   return t`Deleted ${count(changed)} of the ${counted(readings, "reading")} in the file.${changed < readings ? t(" The others were repeated in it, or are not stored.") : ""} If a series has learned from them, relearn it on its device's page.`;

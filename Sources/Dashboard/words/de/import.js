@@ -8,7 +8,7 @@ export const files = {
   "Interrupted after {} of {}. Run it again to be sure that it is complete{}.": "Unterbrochen bei {} (insgesamt {}). Starten Sie erneut, damit sicher nichts fehlt{}.",
   "reading": "Messwert",
   ", which stores nothing twice, or undo it": " (nichts wird doppelt gespeichert), oder nehmen Sie den Import zurück",
-  "Imported {}. They raise no alarms.": "{} importiert. Sie lösen keine Alarme aus.",
+  "Imported {}. Only recent ones can raise an alarm.": "{} importiert. Nur aktuelle können einen Alarm auslösen.",
   "The node has none of these readings. Use the same options as for the import.": "Der Knoten hat keinen dieser Messwerte. Verwenden Sie dieselben Optionen wie beim Import.",
   "Deleted {} of the {} in the file.{} If a series has learned from them, relearn it on its device's page.": "{} gelöscht (in der Datei: {}).{} Hat eine Messreihe daraus gelernt, lassen Sie sie auf der Seite ihres Geräts neu lernen.",
   " The others were repeated in it, or are not stored.": " Die übrigen kamen darin mehrfach vor oder sind nicht gespeichert.",
