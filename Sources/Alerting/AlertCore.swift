@@ -220,18 +220,23 @@ package struct AlertCore: Hashable, Sendable {
         guard isSender else { return }
         recall(look, &step)
         if look.request.isFull { activeDevices = look.activeDevices }
-        StoreIntake(look: look, watch: watch).take(&book, &step)
+        // The live feed may have brought a newer reading while the poll was on its way.
+        let rows = look.conditions.all.values.map(\.row).filter { !messenger.hasHeard($0.series, since: watch.askedAt) }
+        note(rows, now: step.moment)
+        let word = OwnersWord(conditions: look.conditions, informed: watch.answersSince ?? step.moment)
+        StoreIntake(look: look, watch: watch, word: word).take(&book, &step)
         guard look.request.isFull else { return }
         for kind in PeerGroup.Kind.allCases { take(PeerSource(of: kind, in: names), &step) }
         book.review(isRating: true, &step)
         messenger.follow(book, &step)
         book.forgetOver(closing: messenger.closing, step)
         messenger.forget(allBut: book)
+        messenger.outbox.conversations.doubtAges(after: step.time.advanced(byMicroseconds: limits.remindEvery))
     }
 
     /// Takes up what people and other senders have done.
     private mutating func recall(_ look: AlertPoll, _ step: inout Step) {
-        book.context.take(look)
+        book.context.take(look, beside: book.lines)
         guard look.request.isFull else { return }
         watch.hasPolled = true
         let stored = Dictionary(look.alerts.map { ($0.id, $0) }) { first, _ in first }

@@ -1,3 +1,4 @@
+package import Core
 package import Ports
 package import Telemetry
 
@@ -20,6 +21,8 @@ package struct AlertPoll: Hashable, Sendable {
         /// New silences that began before `alertsFrom`. A cancelled silence ends at its start, so the store may have such
         /// an id among its old alerts.
         package var doubted: [AlertID] = []
+        /// A new sender also asks for the older alerts of which a receiver lacks the end, and for undated messages.
+        package var isFirst = false
 
         package init(
             isFull: Bool, from: Instant, to: Instant, alertsFrom: Instant, followed: [Followed],
@@ -94,6 +97,8 @@ package struct AlertPoll: Hashable, Sendable {
     package var followed: [AlertID: [AnomalyEpisode]] = [:]
     /// The alerts in `followed` whose results were truncated.
     package var partial: Set<AlertID> = []
+    /// What the owners said of the `questioned` series, after the store had answered.
+    package var conditions = SeriesConditions()
     package var activeDevices = 0
     /// Deletions since the previous poll that may affect devices with open alarms.
     package var deleted: [Tombstone] = []
@@ -111,6 +116,13 @@ package struct AlertPoll: Hashable, Sendable {
             $0.episode.kind == .fleet && $0.episode.end == nil && !request.known.contains($0.id)
         }
         return open.sorted { $0.id < $1.id }.prefix(Request.unknownMax).map { Followed($0) }
+    }
+
+    /// The series with a broken limit or a silence.
+    package var questioned: [Series] {
+        let all = episodes + faults + followed.values.joined() + alerts.map(\.episode).filter { $0.end == nil }
+        return Array(
+            Set(all.lazy.filter { $0.kind == .silence || ($0.kind == .anomaly && $0.isWatchedFault) }.map(\.series)))
     }
 
     var deletions: [DeviceID: Instant] { Dictionary(deleted.map { ($0.device, $0.time) }, uniquingKeysWith: max) }

@@ -17,6 +17,17 @@ extension SQLStore {
         }
     }
 
+    package func alerts(lackingEndFor targets: [String], endedBefore time: Instant, limit: Int) async throws(StoreError)
+        -> [Alert]
+    {
+        try await read("reading the alerts whose end is owed", on: .search) { connection in
+            let rows = try connection.select(
+                AlertTable.lackingEnd(connection.dialect), [.time(time), .rows(targets.map { [$0] }), .limit(limit)],
+                AlertTable.row)
+            return try connection.withMembers(rows, \.self)
+        }
+    }
+
     package func incidents(_ query: AnomalyQuery) async throws(StoreError) -> [Alert] {
         try await read("reading fleet incidents", on: .search) { connection in
             guard query.from < query.to else { return [] }
@@ -92,6 +103,17 @@ package enum AlertTable {
         return alerts.filter { $0.removedFrom < $0.through }.map {
             (sql, [.text($0.id.text), .time($0.through), .time($0.removedFrom)])
         }
+    }
+
+    /// Messages of 0.1 and 0.2 have no priority, and their order is not sure.
+    fileprivate static func lackingEnd(_ dialect: SQLDialect) -> String {
+        """
+        SELECT \(columns) FROM alerts WHERE ended < $1 AND id IN (
+            SELECT alert FROM deliveries WHERE state = 1 AND target IN (\(dialect.rows("$2", 1)))
+            GROUP BY alert, target
+            HAVING count(priority) = count(*) AND coalesce(max(CASE WHEN \(DeliveryTable.isEnd) THEN created END) < max(created), true))
+        ORDER BY ended DESC, id LIMIT $3
+        """
     }
 
     static func ending(_ row: some SQLRow, _ column: Int32) -> Ending? {

@@ -59,6 +59,9 @@ package enum DeliveryTable {
     static let columns =
         "alert, event, target, created, state, attempts, next, priority, value, tried, trouble, of_limit, devices, receipt"
 
+    /// Follows `AlertDelivery.Event.isEnd`.
+    static let isEnd = "(event = 4 OR (event <> 3 AND event % 2 = 1))"
+
     /// Decodes a row that begins with `alert, event, target`.
     package static func key(_ row: some SQLRow) -> AlertDelivery.Key? {
         guard let event = AlertDelivery.Event(stored: row.int64(1)) else { return nil }

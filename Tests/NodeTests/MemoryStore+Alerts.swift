@@ -28,7 +28,8 @@ extension MemoryStore {
             var fresh: Set<AlertDelivery.Key> = []
             for delivery in change.deliveries {
                 if let known = tables.deliveries[delivery.key] {
-                    guard known.state == .pending, known.attempts <= delivery.attempts else { continue }
+                    guard known.state == .pending, known.attempts <= delivery.attempts || delivery.state == .delivered
+                    else { continue }
                     tables.deliveries[delivery.key] = delivery
                 } else if !change.known.contains(delivery.key) {
                     tables.deliveries[delivery.key] = delivery
@@ -112,6 +113,19 @@ extension MemoryStore {
     func faults(_ query: AnomalyQuery) async throws(StoreError) -> [AnomalyEpisode] {
         try withEnds(keep { $0.faults.values.map(\.fault) }).filter {
             $0.start >= query.from && $0.start < query.to && query.device ?? $0.series.device == $0.series.device
+        }
+    }
+
+    func alerts(lackingEndFor targets: [String], endedBefore time: Instant, limit: Int) async throws(StoreError)
+        -> [Alert]
+    {
+        try keep { tables in
+            let heard = tables.deliveries.values.filter { $0.state == .delivered && targets.contains($0.key.target) }
+            let lasts = Dictionary(heard.map { ([$0.key.alert.text, $0.key.target], $0) }) {
+                $0.created < $1.created ? $1 : $0
+            }
+            let ids = Set(lasts.values.filter { !$0.key.event.isEnd }.map(\.key.alert))
+            return Array(ids.compactMap { tables.alerts[$0] }.filter { $0.episode.end ?? time < time }.prefix(limit))
         }
     }
 

@@ -13,6 +13,7 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
         var latest: [Series: LatestRow] = [:]
         /// Tests fill these two; commits do not.
         var unscored: [UnscoredSpan] = []
+        var backdated: [BackdatedReading] = []
         var devices: [DeviceID: DeviceRow] = [:]
         var models: [Metric: [ModelRow]] = [:]
         var modelsRevision: UInt64 = 1
@@ -174,6 +175,14 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
 
     func forget(unscored spans: [UnscoredSpan]) async throws(StoreError) {
         try access { $0.unscored.removeAll(where: spans.contains) }
+    }
+
+    func backdatedReadings(after last: Reading?, limit: Int) async throws(StoreError) -> [BackdatedReading] {
+        try access { Array($0.backdated.filter { $0.reading.time > last?.time ?? .distantPast }.prefix(limit)) }
+    }
+
+    func forget(backdated readings: [Reading]) async throws(StoreError) {
+        try access { $0.backdated.removeAll { readings.contains($0.reading) } }
     }
 
     func states(of series: [Series]) async throws(StoreError) -> [Series: [UInt8]] {

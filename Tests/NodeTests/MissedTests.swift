@@ -85,6 +85,20 @@ import Testing
         }
     }
 
+    @Test(arguments: [false, true]) func aBackdatedReadingHoldsUntilALaterOne(hasLater: Bool) async {
+        let reading = Reading(series: series, time: time(ago: 900_000), value: 7)
+        store.content.withLock { $0.backdated = [BackdatedReading(reading, step: time(ago: 150), wasFollowed: true)] }
+        put(7, ago: 900_000, .learning)
+        if hasLater { put(3, ago: 120, .learning) }
+        let value = await DeriverTests.scoring(on: store).whenLocal { owner in
+            inherit(on: owner)
+            var search = MissedSearch()
+            await search.look(on: owner, isRound: false)
+            return state(on: owner)?.value
+        }
+        #expect(value == (hasLater ? 3 : 7) && store.content.withLock { $0.backdated.isEmpty })
+    }
+
     @Test func aReadingFromTheFutureComesUpAgainAtItsTime() async {
         let listed = ListedSeries(id: 1, series, readingsCount: 2, firstSeen: .epoch, lastHeard: .epoch)
         let counts = await DeriverTests.scoring(on: store).whenLocal { owner in

@@ -92,8 +92,8 @@ import Testing
             "Handlers": 2_799,
             "IngestCore": 1_397,
             "MembershipCore": 820,
-            "Scoring": 1_011,
-            "SeriesState": 953,
+            "Scoring": 1_010,
+            "SeriesState": 941,
             "SlotCore": 907,
             "World": 1_512,
         ])

@@ -31,17 +31,17 @@ struct OracleCommand: ParsableCommand {
 
     func run() throws {
         var tally = SeedTally()
-        var (faults, excused, alarms, messages) = (0, 0, 0, 0)
+        var (faults, alarms, messages) = (0, 0, 0)
         for seed in try SeedRange.parse(seeds) {
             let world = OracleWorld(seed: seed, isWide: !narrow, fault: fault, isTelling: story)
             for line in world.story { print(line) }
             faults += world.dutiesCount
-            excused += world.excusedCount
+
             alarms += world.alarmsCount
             messages += world.messagesCount
             tally.add(seed, problem: world.findings.first ?? world.ends.findings.first)
         }
-        try tally.finish(["faults": faults, "excused": excused, "alarms": alarms, "messages": messages])
+        try tally.finish(["faults": faults, "alarms": alarms, "messages": messages])
     }
 }
 

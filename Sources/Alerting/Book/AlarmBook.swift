@@ -217,6 +217,7 @@ struct AlarmBook: Hashable, Sendable {
         let all = entries.indices.filter { $0 != index && entries[$0].mayTake(entries[index], context, step) }
         guard let old = all.max(by: { entries[$0].alert.through < entries[$1].alert.through }) else { return false }
         var entry = entries[old]
+        if entry.fate == .muted, context.pauses.owes(entry) { entry.alert.deferred = entry.alert.through }
         entry.take(entries[index], step)
         lines.remove(at: index, in: line)
         keep(entry, at: old < index ? old : old - 1, isNews: !entries[old].isSame(entries[index].episode), &step)

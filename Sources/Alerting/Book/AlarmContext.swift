@@ -21,10 +21,15 @@ struct AlarmContext: Hashable, Sendable {
     var limits: AlertLimits { settings.limits }
     var hasTargets: Bool { !settings.targets.isEmpty }
 
-    mutating func take(_ look: AlertPoll) {
+    mutating func take(_ look: AlertPoll, beside lines: AlarmLines) {
         if look.request.isFull { furtherShelvings = look.furtherShelvings }
         pauses = Pauses(mutes: look.mutes, shelvings: look.shelvings + furtherShelvings)
-        handled = Dictionary(look.handled.map { ($0.id, $0) }) { first, _ in first }
+        // A poll leaves out what ended long ago, but a backlog may bring that back.
+        let ended = handled.values.filter { old in
+            old.acknowledgement != nil
+                && lines[AlertLine(old.alert.episode)].contains { $0.episode.id == old.id }
+        }
+        handled = Dictionary((look.handled + ended).map { ($0.id, $0) }) { first, _ in first }
     }
 
     func alarm(of alert: Alert) -> Alarm {
@@ -45,6 +50,23 @@ struct AlarmContext: Hashable, Sendable {
 
     /// A node that has no plant yet must not take a limit for removed.
     func isUnguarded(_ series: Series) -> Bool { knowsLimits && valueLimits.limits(of: series).isEmpty }
+
+    /// Whether it breaks a limit, or is the silence of something that has one.
+    func isWatched(_ episode: AnomalyEpisode) -> Bool {
+        episode.isWatchedFault
+            || (episode.kind == .silence
+                && ([episode.series.metric] + episode.types).contains {
+                    !valueLimits.limits(of: Series(device: episode.series.device, metric: $0)).isEmpty
+                })
+    }
+
+    /// Whether the value is beyond a limit on the other side than the episode's.
+    func isOnOtherSide(_ value: Double, of episode: AnomalyEpisode) -> Bool {
+        guard let side = episode.limitSide else { return false }
+        return valueLimits.limits(of: episode.series).contains {
+            !$0.holds(value) && $0.isAbove(value) != (side == .above)
+        }
+    }
 
     func isDropped(_ line: AlertLine) -> Bool { line.kind == .anomaly && names.roles.role(of: line.series) == .dropped }
 

@@ -44,7 +44,9 @@ extension AlertEntry {
         touched = step.moment
         missingSince = nil
         standing = new.standing ?? standing
-        episode.limitSince = alert.limitSince(joining: new.alert)
+        // In a backlog, the record of a further fault comes before the return that it belongs to.
+        let isFurther = alert.news.map { new.alert.through < $0.start && $0.start <= step.time } == true
+        if !isFurther { episode.limitSince = alert.limitSince(joining: new.alert) }
         if isSame(new.episode) {
             // A sender that subscribed late sees a later start for the same episode.
             if !isPast(new.episode), let end = new.episode.end {
@@ -205,7 +207,7 @@ extension AlertEntry {
         switch fate {
         case .told: break
         // The old alarm was suppressed, but the new episode should be sent.
-        case .muted where !context.isPaused(new.alert, at: step.time) || context.pauses.owes(self): return false
+        case .muted where !context.isPaused(new.alert, at: step.time): return false
         case .unwanted where isPart || new.episode.isUnconfirmed: break
         case .unwanted where context.isWanted(new.episode, at: step.time) && context.settings.filter.after.isEmpty:
             return false

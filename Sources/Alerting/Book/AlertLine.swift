@@ -81,6 +81,8 @@ struct AlertEntry: Hashable, Sendable {
     var touched: Moment
     /// When the episode was first unexpectedly missing from the store.
     var missingSince: Moment?
+    /// When its owner last said that the fault is gone.
+    var goneAt: Moment?
     /// The alert before its latest recurrence; nil if there was none, or another sender handled it.
     var before: Alert?
     /// The score already reported. A much worse recurrence is reported separately.
@@ -102,6 +104,8 @@ struct AlertEntry: Hashable, Sendable {
     var oppositeSince: Instant?
     /// The finding of the newest reading that has broken a bound.
     @IndirectOptional var lastBreach: Finding?
+    /// The limits that live readings have broken since the alarm began.
+    var brokenLimits: Set<String> = []
     /// Whether the latest occurrence has more than one anomalous reading.
     var hasSeveralReadings: Bool
 
@@ -132,35 +136,6 @@ struct AlertEntry: Hashable, Sendable {
     /// Whether the owner has just said that the fault lasts.
     func stands(at now: Moment, _ limits: AlertLimits) -> Bool {
         !isOver && standing.map { now.microseconds(since: $0.at) < limits.standsFor } == true
-    }
-
-    /// Whether the owner's word weighs more than an end that the store shows.
-    ///
-    /// An end from before that word, or in the future, is probably a reading with a misleading time. The word then counts
-    /// until a next owner has had time to repeat it. A stored alarm stands for the word that an earlier sender had,
-    /// and so does the record of a series' silence.
-    /// - Parameter informed: Since when the store answers, which a next owner needs.
-    func outlasts(_ end: Instant, informed: Moment, _ limits: AlertLimits, _ step: Step) -> Bool {
-        guard !isOver else { return false }
-
-        let lead = step.time.advanced(byMicroseconds: confirmed.microseconds(since: step.moment)).microseconds(
-            since: end)
-        let isAhead = end.microseconds(since: step.time) > Alert.aheadMax
-        var patience: Int64 = 0
-        if standing != nil, isAhead || lead > limits.standsFor {
-            patience = limits.goneAfter
-        } else if isRestored, episode.isWatchedFault || (episode.kind == .silence && alert.priority > .low) {
-            if isAhead || lead > limits.goneAfter { patience = limits.standsFor }
-            // An owner takes longer to notice a silence again.
-            if episode.kind == .silence, patience > 0 || end < episode.peak { patience = limits.goneAfter }
-        } else if episode.isSilenceOfSeries, lead > limits.goneAfter {
-            patience = limits.goneAfter
-        }
-        if stands(at: step.moment, limits) || step.moment.microseconds(since: max(confirmed, informed)) < patience {
-            return true
-        }
-        guard episode.kind == .anomaly else { return false }
-        return standing?.start ?? end > end || episode.limitSince.map { end <= $0 && $0 <= step.time } == true
     }
 
     /// Whether the series has recovered at `time` but the off-delay has not elapsed.

@@ -27,7 +27,7 @@ enum FeedIntake {
         let isBehind =
             episode.kind == .silence
             && entries.contains { $0.isOver && (episode.start < $0.episode.start || $0.endsInFuture(step.time)) }
-        guard episode.isWatchedFault || isBehind || isWatched(device: episode, book) else {
+        guard isBehind || book.context.isWatched(episode) else {
             return book.hear(episode, .live, &step)
         }
         endOtherSide(of: episode, among: entries, &book, &step)
@@ -74,13 +74,6 @@ enum FeedIntake {
         book.take(turn: turn, &step)
     }
 
-    private static func isWatched(device silence: AnomalyEpisode, _ book: AlarmBook) -> Bool {
-        silence.kind == .silence
-            && ([silence.series.metric] + silence.types).contains {
-                !book.context.valueLimits.limits(of: Series(device: silence.series.device, metric: $0)).isEmpty
-            }
-    }
-
     /// Ends an older fault on the other side of the limits. The store shows no end if its readings are unscored.
     private static func endOtherSide(
         of episode: AnomalyEpisode, among entries: [AlertEntry], _ book: inout AlarmBook, _ step: inout Step
@@ -108,7 +101,10 @@ enum FeedIntake {
             {
                 let side = entry.episode.limitSide
                 if isAnomaly, let new = metric.verdict.finding, new.bound != nil, new.bound != entry.lastBreach?.bound {
-                    book.mark(at: index, in: line) { $0.lastBreach = new }
+                    book.mark(at: index, in: line) {
+                        $0.brokenLimits.formUnion([$0.episode.finding.limitID, new.limitID].compactMap(\.self))
+                        $0.lastBreach = new
+                    }
                 }
                 guard !isAnomaly || metric.verdict.priority == nil || entry.falseEnd != nil else { continue }
                 // A milder limit whose `for` has never run out keeps no alarm open. A new sender cannot tell those.
@@ -117,8 +113,14 @@ enum FeedIntake {
                 let broken = book.context.valueLimits.limits(of: row.series).filter {
                     !$0.holds(metric.value) && (side == nil || $0.isAbove(metric.value) == (side == .above))
                 }
+                let lasted = metric.time.microseconds(
+                    since: min(entry.alert.through, entry.episode.limitSince ?? .distantFuture)
+                ).magnitude
+                let awaited = broken.filter {
+                    !isBack || entry.isRestored || entry.brokenLimits.contains($0.id) || lasted >= $0.patience
+                }
                 var found: AlertEntry.FalseEnd?
-                if !isBack, let patience = broken.map(\.patience).min() {
+                if let patience = awaited.map(\.patience).min() {
                     guard !isAnomaly else { continue }
                     found = .waiting(until: now.advanced(byMicroseconds: patience + book.limits.standsFor))
                 } else if (breach ?? entry.episode.finding).isBroken(by: metric.value) == true {
@@ -153,10 +155,7 @@ enum FeedIntake {
 
     private static func noteSide(of row: LatestMetric, in line: AlertLine, _ book: inout AlarmBook) {
         for (index, entry) in book.lines[line].enumerated() {
-            guard let side = entry.episode.limitSide else { continue }
-            let isOpposite = book.context.valueLimits.limits(of: line.series).contains {
-                !$0.holds(row.value) && $0.isAbove(row.value) != (side == .above)
-            }
+            let isOpposite = book.context.isOnOtherSide(row.value, of: entry.episode)
             guard isOpposite != (entry.oppositeSince != nil) else { continue }
             book.mark(at: index, in: line) { $0.oppositeSince = isOpposite ? row.time : nil }
         }
@@ -172,11 +171,11 @@ enum FeedIntake {
                 let (through, time) = (entry.alert.through, row.metric.time)
                 // An older row may also come from a feed that lags behind the store.
                 let isBehind =
-                    entry.episode.isWatchedFault && through.microseconds(since: time) > ReadingAge.lateMin
+                    through.microseconds(since: time) > ReadingAge.lateMin
                     && (entry.restoredThrough == through
                         || now.microseconds(since: entry.knownSince) > book.limits.standsFor)
                 guard !entry.isOver, !entry.stands(at: now, book.limits),
-                    entry.episode.isWatchedFault || isWatched(device: entry.episode, book),
+                    book.context.isWatched(entry.episode),
                     time > through || isBehind
                 else { return nil }
                 return entry.episode.with(start: through, end: entry.end(notBefore: time))

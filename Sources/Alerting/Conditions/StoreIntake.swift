@@ -6,6 +6,7 @@ import Telemetry
 struct StoreIntake {
     let look: AlertPoll
     let watch: StoreWatch
+    let word: OwnersWord
 
     func take(_ book: inout AlarmBook, _ step: inout Step) {
         for turn in look.episodes + look.faults + look.followed.sorted(by: { $0.key < $1.key }).flatMap(\.value)
@@ -31,14 +32,16 @@ struct StoreIntake {
         takeFaults(&book, &step)
         book.editIncidents { $0.take(look, in: &$1, $2, &step) }
         endRemoved(&book, &step)
+        word.endWhatIsOver(&book, &step)
     }
 
     private func hear(
         _ episode: AnomalyEpisode, _ source: EpisodeSource = .store, _ book: inout AlarmBook, _ step: inout Step
     ) {
-        guard episode.ending == nil else { return }
+        guard episode.ending == nil, !word.awaits(episode) else { return }
         let line = AlertLine(episode)
-        var episode = episode
+        if word.isBygone(episode, beside: book.lines[line]) { return }
+        var episode = word.lasts(episode) ? episode.with(end: nil) : episode
         // Readings from before the clock went back end no present fault, and repeat none before their time.
         if episode.isWatchedFault || book.lines[line].contains(where: \.episode.isWatchedFault) {
             let (soon, far) = (ReadingAge.aheadMin, Alert.aheadMax)
@@ -53,10 +56,14 @@ struct StoreIntake {
                 episode = episode.with(end: nil)
             }
             doubtLastWords(about: episode, book, &step)
+        } else if episode.kind == .anomaly, episode.start <= step.time,
+            episode.end?.microseconds(since: step.time) ?? 0 > Alert.aheadMax
+        {
+            episode = episode.with(end: nil)
         }
         if let end = episode.end,
             book.lines[line].contains(where: {
-                $0.outlasts(end, informed: watch.answersSince ?? step.moment, book.limits, step) && $0.isSame(episode)
+                $0.isSame(episode) && word.denies(end, of: $0, book.context, step)
             })
         {
             book.takeLatePeak(of: episode, in: line, &step)
@@ -70,6 +77,9 @@ struct StoreIntake {
         guard let since = episode.limitSince else { return }
         for (index, var entry) in book.lines[line].enumerated()
         where entry.episode.limitSince ?? .distantPast < since && entry.isSame(episode) {
+            if since.microseconds(since: step.time) > Alert.aheadMax, entry.episode.limitSince ?? since <= step.time {
+                continue
+            }
             entry.episode.limitSince = since
             book.mark(at: index, in: line) { $0 = entry }
             if book.context.pauses.owes(entry) { book.keep(entry, at: index, &step) } else { step.store(entry) }
@@ -102,6 +112,7 @@ struct StoreIntake {
                 step.changes.append(.taken(fault))
                 continue
             }
+            beginIfCovered(fault, &book, &step)
             hear(fault, .store, &book, &step)
             extendAlarm(backTo: fault, &book, &step)
             book.admit(fault, &step)
@@ -116,6 +127,17 @@ struct StoreIntake {
             }
             if !alarms.isEmpty, isWritten { step.changes.append(.taken(fault)) }
         }
+    }
+
+    /// An alarm that ended while the clock was ahead only seems to cover the faults since.
+    private func beginIfCovered(_ fault: AnomalyEpisode, _ book: inout AlarmBook, _ step: inout Step) {
+        let met = book.lines[AlertLine(fault)].filter { $0.isSame(fault) }
+        guard fault.end ?? .distantFuture <= step.time, !met.isEmpty,
+            met.allSatisfy({
+                $0.endsInFuture(step.time) && $0.episode.start != fault.start && $0.alert.through != fault.start
+            })
+        else { return }
+        book.begin(Alert(fault, fate: .unwanted), .store, &step)
     }
 
     /// Only its record shows whether a fault began before a pause, or as the alarm of the other side ended.

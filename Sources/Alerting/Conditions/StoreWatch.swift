@@ -10,10 +10,14 @@ struct StoreWatch: Hashable, Sendable {
     private(set) var hasRestored = false
     /// The start of the current run of successful polls; nil after a failure.
     private(set) var answersSince: Moment?
+    /// When the last poll began.
+    private(set) var askedAt = Moment(microseconds: .min)
     private var isLooking = false
     private var lookAt = Moment(microseconds: .min)
     private var mutesAt = Moment(microseconds: .min)
     private var followFrom = 0
+    /// The wall clock at `askedAt`. A clock that has leapt since leaves a gap, like an outage.
+    private var askedTime = Instant.distantFuture
 
     mutating func restart(at now: Moment) {
         (hasRestored, hasPolled, answersSince, lookAt, mutesAt) = (false, false, nil, now, now)
@@ -26,7 +30,9 @@ struct StoreWatch: Hashable, Sendable {
         let isFull = step.moment >= lookAt
         guard isFull || ((book.context.hasTargets || !book.context.valueLimits.isEmpty) && step.moment >= mutesAt)
         else { return }
-        isLooking = true
+        let expected = askedTime.advanced(byMicroseconds: step.moment.microseconds(since: askedAt))
+        if step.time.microseconds(since: expected) > Alert.aheadMax { answersSince = nil }
+        (isLooking, askedAt, askedTime) = (true, step.moment, step.time)
         let catchesUp = answersSince.map { step.moment < $0.advanced(byMicroseconds: book.limits.catchUpFor) } ?? true
         let from = step.time.advanced(
             byMicroseconds: -max(book.limits.lookBack, catchesUp ? book.limits.catchUpBack : 0))
@@ -37,7 +43,7 @@ struct StoreWatch: Hashable, Sendable {
         var request = AlertPoll.Request(
             isFull: isFull, from: from, to: to, alertsFrom: alertsFrom,
             followed: isFull ? followed(outside: from..<max(from, to), book) : [], known: Set(book.incidents.all.keys))
-        if isFull { request.unsettled = conversations.unsettled }
+        if isFull { (request.unsettled, request.isFirst) = (conversations.unsettled, !hasRestored) }
         if isFull, !book.lines.held.isEmpty { request.doubt(among: book.lines.all, atMost: book.limits.followedMax) }
         step.effects.append(.look(request))
     }

@@ -73,7 +73,8 @@ package final class DeliveryPlan {
                     guard let pause else { return .start(occasion) }
                     if !alarm.isOver { return .held(by: pause) }
                 } else if start.state == .delivered, let every = reminderInterval(for: target),
-                    age(of: start) >= every || reminded.contains(target.id), mayRemind(target)
+                    age(of: start) >= every || conversation.isOfUnknownAge || reminded.contains(target.id),
+                    mayRemind(target)
                 {
                     return .start(.reminder)
                 }
@@ -197,20 +198,23 @@ package final class DeliveryPlan {
     /// it is when the fault was noticed.
     private var unseenSince: Instant {
         let messages = conversations.values.flatMap(\.messages)
-        let lastEnd = messages.filter(\.key.event.isEnd).map(\.created).max()
+        let end = messages.filter(\.key.event.isEnd).max { $0.created < $1.created }
+        let lastEnd = end?.created
+        // After the clock went back, `created` only keeps the order.
+        func made(_ message: AlertDelivery) -> Instant { min(message.created, message.tried ?? .distantFuture) }
         // A receiver that was not told of that end gets no message at the return.
-        if let lastEnd,
+        if let end,
             conversations.values.contains(where: {
-                $0.messages.last { $0.created <= lastEnd }?.key.event.isEnd == false
+                $0.messages.last { $0.created <= end.created }?.key.event.isEnd == false
             })
         {
-            return max(lastEnd, alert.through)
+            return max(made(end), alert.through)
         }
         let told = messages.filter {
             !$0.key.event.isEnd && $0.priority ?? alert.priority >= alert.priority
                 && $0.created > lastEnd ?? .distantPast
         }
-        if let first = told.map(\.created).min() { return first }
+        if let first = told.map(made).min() { return first }
         let isAboutToBeTold = settings.targets.contains { target in
             guard !settings.ruleIndex[target].hasWait, case .start = owed(to: target) else {
                 return false

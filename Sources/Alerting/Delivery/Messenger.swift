@@ -19,8 +19,12 @@ struct Messenger: Hashable, Sendable {
 
     /// Notes the newest values of the series with an alarm, for reminders and ends.
     mutating func note(_ rows: some Sequence<LiveReading>, at now: Moment) {
-        for row in rows { newest[row.series] = Heard(row: row.metric, at: now) }
+        for row in rows where newest[row.series]?.row.time != row.metric.time || row.isSignOfLife {
+            newest[row.series] = Heard(row: row.metric, at: now)
+        }
     }
+
+    func hasHeard(_ series: Series, since: Moment) -> Bool { newest[series].map { $0.at >= since } == true }
 
     mutating func forget(allBut book: AlarmBook) {
         let known = Set(book.lines.all.map(\.episode.id)).union(book.incidents.all.keys)

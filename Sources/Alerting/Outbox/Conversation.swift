@@ -12,6 +12,8 @@ package struct Conversation: Hashable, Sendable {
     private(set) var isInherited = true
     /// Whether the receiver may have heard an end that is not among the messages.
     var mayHaveEnded = false
+    /// Whether the clock has gone back behind the last message, whose age is then unknown.
+    var isOfUnknownAge = false
     private var hasLeapt = false
     private var mayBeBegun = false
 
@@ -60,9 +62,10 @@ package struct Conversation: Hashable, Sendable {
         return lastWord?.key.event.isEnd == isOver && newest?.key.event.isEnd != isOver ? newest : lastWord
     }
 
-    /// Whether the receiver last heard of an end before this fault, or never of its priority.
+    /// Whether the receiver last heard of an end before this fault, or never of a limit or of its priority.
     func lacks(_ fault: AnomalyEpisode) -> Bool {
         if let lastWord, lastWord.key.event.isEnd, lastWord.created < fault.start { return true }
+        if fault.what == .limit, !messages.isEmpty, !messages.contains(where: \.isOfLimit) { return true }
         return messages.filter { !$0.key.event.isEnd }.compactMap(\.priority).max() ?? .high < fault.finding.priority
             ?? .low
     }
@@ -80,7 +83,7 @@ package struct Conversation: Hashable, Sendable {
         -> AlertDelivery.Event
     {
         let mayBeUsed = named.isEnd ? !isOwn && (isRecurring || hasLeapt) : mayBeBegun
-        (isInherited, mayHaveEnded) = (false, false)
+        (isInherited, mayHaveEnded, isOfUnknownAge) = (false, false, false)
         guard mayBeUsed || messages.contains(where: { $0.key.event == named }) else { return named }
         let last = messages.filter { $0.key.event.number != nil }.max { $0.created < $1.created }
         let leap = isOwn || hasLeapt ? 0 : Self.leaps.lowerBound + random.draw(below: Self.leaps.count)

@@ -44,5 +44,14 @@ struct Conversations: Hashable, Sendable {
         }
     }
 
+    /// Notes the last messages that seem to have been sent after this time.
+    mutating func doubtAges(after time: Instant) {
+        for (alert, own) in all {
+            for (target, conversation) in own where conversation.messages.last?.tried ?? time > time {
+                all[alert]?[target]?.isOfUnknownAge = true
+            }
+        }
+    }
+
     mutating func forget(where isGone: (AlertID) -> Bool) { all = all.filter { !isGone($0.key) } }
 }

@@ -125,7 +125,7 @@ struct Outbox: Hashable, Sendable {
                 known?.priority ?? alert?.priority, known?.value ?? alert?.episode.value
             )
         }
-        let isExpired = time.microseconds(since: message.created) >= limits.givenUpAfter
+        let isExpired = time.microseconds(since: message.created) >= limits.givenUpAfter && !message.isUndated
         if message.state == .pending, isExpired, pending[stored.key] == nil { message.state = .givenUp }
         if message.state != .pending, pending[stored.key]?.isInFlight == false { pending[stored.key] = nil }
         conversations.add(message, isStored: true)

@@ -25,13 +25,15 @@ struct Outgoing: Hashable, Sendable {
     /// The reminders that are in flight in this one's request.
     var others: [AlertDelivery.Key] = []
     let isReminder: Bool
-    /// Nil if another sender queued it.
+    /// Nil if another sender queued it at a known time.
     private let queuedAt: Moment?
     private var answer: PostAnswer?
     private var triedAt: Moment
 
     init(_ delivery: AlertDelivery, due: Moment, isRecorded: Bool) {
-        (self.delivery, self.due, self.isRecorded, queuedAt) = (delivery, due, isRecorded, isRecorded ? nil : due)
+        (self.delivery, self.due, self.isRecorded, queuedAt) = (
+            delivery, due, isRecorded, isRecorded && !delivery.isUndated ? nil : due
+        )
         triedAt = due
         isReminder = delivery.priority != nil && !delivery.key.event.isEnd && AlertBody.isReminder(delivery.body)
     }

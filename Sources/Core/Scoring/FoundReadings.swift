@@ -8,6 +8,8 @@ struct FoundReadings {
     let points: [HistoryPoint]
     /// The store keeps no times of receipt. A reading counts as received at its own time, within these bounds.
     var received = Instant.distantPast...Instant.distantFuture
+    /// Such readings are no history, however old they seem.
+    var areBackdated = false
 
     /// - Returns: The silences that ended.
     func judge(
@@ -21,7 +23,8 @@ struct FoundReadings {
             let receipt = min(max(point.time, received.lowerBound), received.upperBound)
             let arrival = SeriesState.Arrival(
                 time: point.time, value: point.value, receivedAt: receipt,
-                isHistory: wall.microseconds(since: point.time) > ReadingBatch.bufferedAgeMax, arrivedAt: receipt)
+                isHistory: !areBackdated && wall.microseconds(since: point.time) > ReadingBatch.bufferedAgeMax,
+                arrivedAt: receipt)
             let reading = Reading(series: name, time: point.time, value: point.value)
             _ = slot.judge(reading, arrival, &open, &models, &ended, now)
         }

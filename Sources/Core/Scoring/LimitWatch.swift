@@ -73,6 +73,9 @@ struct LimitWatch: Hashable, Sendable {
         }.min()
     }
 
+    /// Has each breach reported again.
+    mutating func markUntold() { for index in breaches.indices { breaches[index].isTold = false } }
+
     /// Follows a step of the clock, in microseconds.
     mutating func shift(by step: Int64) {
         for index in breaches.indices { breaches[index].since = breaches[index].since.advanced(byMicroseconds: step) }

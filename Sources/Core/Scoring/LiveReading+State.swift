@@ -19,7 +19,8 @@ extension LiveReading {
     init(_ state: SeriesState, of series: Series, at time: Instant, repeatedAt wall: Instant) {
         self.init(state, of: series, at: time, isSilent: false)
         metric.verdict.isLate =
-            state.isAwaited && wall.microseconds(since: state.lastHeard).magnitude > SilenceTimeout.shortest
+            state.isAwaited
+            && [state.lastHeard, time].contains { wall.microseconds(since: $0).magnitude > SilenceTimeout.shortest }
     }
 
     /// Whether the row shows that its series reports.

@@ -11,9 +11,12 @@ struct MissedReadings {
 
     /// The time after which the store may have readings that this owner has missed.
     var searchAfter: Instant {
-        guard let time = state.time, state.isBeforeStep(at: wall) else { return newestTime }
-        return time > wall ? state.vigil?.searchFloor ?? wall : time
+        (state.isAwaited || state.vigil?.missedBehind != nil) && state.time ?? wall <= wall
+            && state.isBeforeStep(at: wall) ? state.time ?? newestTime : newestTime
     }
+
+    /// Like `searchAfter`, with a further value for the newest time, which the owner before may not have saved.
+    var watchedAfter: Instant { searchAfter.advanced(byMicroseconds: state.isAwaited ? -1 : 0) }
 
     /// The latest time of a reading that the state has seen.
     private var newestTime: Instant { max(state.time ?? .distantPast, state.vigil?.timeBeforeStep ?? .distantPast) }
@@ -31,23 +34,24 @@ struct MissedReadings {
         guard state.isBeforeStep(at: wall) else {
             // A clock that is right again shows when this owner really heard the series last.
             let heard = isBehindStep && !isAwaited ? wall.advanced(byMicroseconds: -takenAgo) : .distantPast
+            // Only a node whose clock was ahead gives a time far in the future. A state from after that is behind its step.
+            let mayLackFuture = !isBehindStep && state.age?.isOfItsReceipt == true
             return later.filter {
-                $0.time >= heard && $0.time < wall && ($0.time <= scoredUntil || $0.result == .unscored)
+                $0.time.microseconds(since: wall) > Alert.aheadMax
+                    ? mayLackFuture && (isAwaited || $0.result == .unscored)
+                    : $0.time >= heard && $0.time < wall && ($0.time <= scoredUntil || $0.result == .unscored)
             }
         }
-        let beforeStep = later.filter { state.time ?? wall > wall && (isAwaited || $0.result == .unscored) }
+        guard let time = state.time, time <= wall else { return later.filter { isAwaited || $0.result == .unscored } }
+        // Once a log notes no more backdated readings, a scored one may as well be from the clock's first pass. It counts
+        // only if none follows it soon, and it can raise an alarm.
         let present = points.prefix { $0.time <= wall }
-        guard let last = present.last, last.time > searchAfter, present.count < SlotCore.pointsMax else {
-            return beforeStep
-        }
-        // A reading that another follows soon is probably from the clock's first pass. So may be any with a verdict, which
-        // therefore counts only if it can raise an alarm.
         let pause = points.dropFirst(present.count).first?.time.microseconds(since: wall) ?? .max
-        let isMissed =
-            last.result == .unscored
-            ? !state.rhythm.isRegular || pause > state.silentAfter
-            : isAwaited && last.time <= scoredUntil && pause > SeriesState.firstLookBack
-                && known.areBroken(by: last.value)
-        return isMissed ? beforeStep + [last] : beforeStep
+        if let last = present.last, time < last.time, last.time <= scoredUntil, known.areBroken(by: last.value),
+            pause > SeriesState.firstLookBack, present.count < SlotCore.pointsMax
+        {
+            return [last]
+        }
+        return present.filter { $0.time == state.vigil?.missedBehind }
     }
 }

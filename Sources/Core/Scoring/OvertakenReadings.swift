@@ -4,14 +4,15 @@ package import Telemetry
 
 /// Checks the unscored readings of a watched series that are not newer than its state. Every other search begins after that.
 package enum OvertakenReadings {
-    /// The part of a span to read. Readings more than a day before the newest are history.
+    /// The part of a span to read. Older readings are history, or come as a `BackdatedRun`.
     package static func times(
         within span: ClosedRange<Instant>, of series: Series, in slot: SlotCore, _ models: ModelRegistry
     ) -> ClosedRange<Instant>? {
         guard let state = slot.series?[series], let time = state.time, !state.verdict.isLate,
             !models.limits.limits(of: series).isEmpty
         else { return nil }
-        let day = time.advanced(byMicroseconds: -ReadingBatch.bufferedAgeMax)...time
+        let day =
+            time.advanced(byMicroseconds: -ReadingBatch.bufferedAgeMax)...max(time, state.vigil?.timeBeforeStep ?? time)
         return span.overlaps(day) ? span.clamped(to: day) : nil
     }
 
@@ -24,6 +25,9 @@ package enum OvertakenReadings {
         guard let state = open.series[series], let time = state.time, !state.verdict.isLate else { return }
         let known = models.limits.limits(of: series)
         let breaches = points.filter { $0.result == .unscored && known.areBroken(by: $0.value) }
+        if let last = points.last(where: { $0.result == .unscored }), last.time > time {
+            open.series[series]?.keepVigil { $0.missedBehind = last.time }
+        }
         let waiting = state.vigil?.rechecks ?? []
         if let first = breaches.first(where: { point in
             !waiting.contains { $0.from <= point.time && point.time <= $0.through }

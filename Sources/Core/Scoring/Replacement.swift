@@ -20,6 +20,14 @@ struct Replacement {
         return pause >= 0 && !arrival.isCorrection && (!arrival.isHistory || pause < SeriesState.backlogGrace)
     }
 
+    /// A stored value beyond a limit, which an owner took for the newest time just before it died.
+    init?(lostBy state: SeriesState, of series: Series, among points: [HistoryPoint], _ known: [AlarmLimit]) {
+        guard state.isAwaited, state.vigil?.isTied != true, !state.verdict.isLate, !known.areBroken(by: state.value),
+            let lost = points.last(where: { $0.time == state.time && known.areBroken(by: $0.value) })
+        else { return nil }
+        self.init(Reading(series: series, time: lost.time, value: lost.value), state.verdict)
+    }
+
     /// - Returns: The reading's verdict.
     @discardableResult
     func apply(to open: inout SlotCore.Open, _ faults: inout FaultWatch, _ models: ModelRegistry) -> Verdict {
@@ -44,6 +52,7 @@ struct Replacement {
         if let last = state.vigil?.rechecks.indices.last {
             state.keepVigil { $0.rechecks[last].ties.note(value, holdingAt: time) }
         }
+        if known.areBroken(by: state.value) { state.keepVigil { $0.isTied = true } }
         state.value = value
         state.amend(shown)
         open.series[series] = state

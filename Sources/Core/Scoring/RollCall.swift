@@ -182,6 +182,13 @@ package struct RollCall: Sendable {
         if let saved { return open.take([saved], but: slot.tombstones, now) }
         let found = FoundReadings(name: name, points: points, received: min(stray.firstSeen, wall)...wall)
         let ended = found.judge(in: &slot, &open, &models, now, at: wall)
+        // What is older than the device's first receipt was imported, and only its timestamps tell its rhythm.
+        var imported = Rhythm()
+        for (one, next) in zip(points, points.dropFirst())
+        where stray.firstSeen.microseconds(since: next.time) > ReadingBatch.historyAge {
+            imported.take(next.time.microseconds(since: one.time), from: one.time)
+        }
+        if open.series[name]?.verdict.isLate == false { open.series[name]?.rhythm.learn(from: imported) }
         // An old reading must not bring its device out of hiding, unless it is new since a retirement.
         open.series[name]?.isHeard = points.contains { stray.isRetired || $0.time > stray.lastHeard }
         return ended

@@ -54,31 +54,9 @@ extension SeriesState {
     }
 
     /// Notes what the owner's clock shows of a step while no reading comes.
-    mutating func watchClock(_ now: Moment, at wall: Instant) {
-        guard isBeforeStep(at: wall) else {
-            if isAwaited, vigil?.precededStep != true { keepVigil { $0.precededStep = true } }
-            return
-        }
-        let old = vigil
-        if time ?? wall > wall, vigil?.searchFloor == nil {
-            // If the state came here after the step, so may the readings that the owner before has missed.
-            let before = isAwaited && vigil?.precededStep != true ? Self.firstLookBack : 0
-            let floor = wall.advanced(byMicroseconds: -before - now.microseconds(since: heardAt))
-            keepVigil { $0.searchFloor = floor }
-        }
-        if vigil?.timeBeforeStep != nil { keepVigil { $0.hasStepped = true } }
-        if vigil != old { unsaved.noteNews() }
-    }
-
-    /// Notes the last readings that a crashed owner scored before the clock went back. Once the clock is right again,
-    /// they would pass for present ones.
-    mutating func extendTimeBeforeStep(by points: [HistoryPoint], at wall: Instant) {
-        guard let time, let known = vigil?.timeBeforeStep, time < known, isBeforeStep(at: wall) else { return }
-        let end = known.advanced(byMicroseconds: Self.firstLookBack)
-        guard let last = points.last(where: { $0.result != .unscored && $0.time <= end }), last.time > known else {
-            return
-        }
-        keepVigil { $0.timeBeforeStep = last.time }
+    mutating func watchClock(at wall: Instant) {
+        guard vigil?.timeBeforeStep != nil, vigil?.hasStepped == false, isBeforeStep(at: wall) else { return }
+        keepVigil { $0.hasStepped = true }
         unsaved.noteNews()
     }
 
@@ -101,6 +79,7 @@ extension SeriesState {
             var live = verdict
             live.isLate = false
             amend(live)
+            limits.markUntold()
         }
         let later = max(other, stored.vigil?.timeBeforeStep ?? other)
         if later > time { keepVigil { $0.timeBeforeStep = later } }
@@ -143,6 +122,5 @@ extension SeriesState {
 }
 
 extension SeriesState.Arrival {
-    /// Whether the reading has the time of its receipt, as one without a timestamp does.
-    fileprivate var isOfItsReceipt: Bool { (-ReadingAge.aheadMin...0).contains(lag) }
+    fileprivate var isOfItsReceipt: Bool { ReadingAge(time: time, heard: receivedAt).isOfItsReceipt }
 }

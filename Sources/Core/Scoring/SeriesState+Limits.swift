@@ -34,10 +34,11 @@ struct Vigil: Hashable, Sendable {
     private var arrivedAt: Instant?
     /// The last timestamp of a device's fast clock, until the corrected clock has passed it.
     private(set) var fastThrough: Instant?
-    /// Whether a state from another owner has been here while the clock was not behind it.
-    var precededStep = false
-    /// Where the search for readings begins that came after the clock went behind the newest one.
-    var searchFloor: Instant?
+
+    /// The time of a reading that has just been stored unscored, after the newest one and before `timeBeforeStep`.
+    var missedBehind: Instant?
+    /// Whether the newest value has replaced one of the same time that broke a limit.
+    var isTied = false
     /// Whether the newest reading is a `Replacement`, or was found in the store, which may have it without a verdict.
     var isFound = false
     /// The spans that wait to be compared with the store, the present one last.
@@ -45,8 +46,7 @@ struct Vigil: Hashable, Sendable {
 
     /// Drops what was noted about the reading before.
     fileprivate mutating func take(_ reading: SeriesState.Arrival, after time: Instant?) {
-        (heldFor, silence, behind) = (0, nil, nil)
-        (precededStep, searchFloor, isFound) = (false, nil, false)
+        (heldFor, silence, behind, missedBehind, isTied, isFound) = (0, nil, nil, nil, false, false)
         arrivedAt = timeBeforeStep == nil ? nil : reading.arrivedAt
         let latest = max(time ?? .distantPast, fastThrough ?? .distantPast)
         fastThrough = latest > reading.time ? latest : nil
@@ -177,7 +177,7 @@ extension SeriesState {
     }
 
     /// Checks a reading that is older than the newest. History counts only if it fills a recent gap of a live series.
-    /// - Returns: The verdict, if the reading is part of a fault.
+    /// - Returns: The verdict, if the reading is part of a fault or ends a breach.
     mutating func check(
         late reading: Arrival, of series: Series, _ index: LimitIndex, _ watched: inout Watched, _ now: Moment
     ) -> Verdict? {
@@ -202,7 +202,8 @@ extension SeriesState {
             {
                 watched.faults.append(fault)
             }
-            return nil
+            let endsBreach = late == nil && last?.time ?? .distantFuture < reading.time
+            return endsBreach ? Verdict(result: .normal, score: 0, model: known[0].model, isLate: true) : nil
         }
         let verdict = verdict(on: reading.value, at: reading.time, breaking: broken.limit, isLate: true)
         if broken.isNew {
@@ -217,7 +218,7 @@ extension SeriesState {
         guard let time, !verdict.isLate, !known.isEmpty else { return Watched() }
         let waited = max(0, now.microseconds(since: heardAt))
         let heldFor = isAwaited ? max(0, heldElsewhere(at: wall) - waited) : vigil?.heldFor ?? 0
-        watchClock(now, at: wall)
+        watchClock(at: wall)
         let until = time.advanced(byMicroseconds: waited).advanced(
             byMicroseconds: waited < Self.backlogGrace ? 0 : heldFor)
         let (before, value) = (limits, heldValue(after: waited))

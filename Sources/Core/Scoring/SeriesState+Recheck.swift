@@ -17,7 +17,7 @@ struct Recheck: Hashable, Sendable {
     var stored: Vigil.Receipt?
     /// The breaches that the owner has taken over, and reports itself.
     var adopted: Set<LimitWatch.Run> = []
-    /// The last values of `through` since the clock went back. The owner has seen these readings itself.
+    /// The last times of readings that are known to have come since the clock went back.
     var gapEnds: [Instant] = []
     var ties = Ties()
 
@@ -27,7 +27,11 @@ struct Recheck: Hashable, Sendable {
 
     mutating func extend(through time: Instant, isBehindStep: Bool) {
         through = max(through, time)
-        if isBehindStep, gapEnds.last != time { gapEnds = gapEnds.suffix(Self.gapEndsMax - 1) + [time] }
+        if isBehindStep, gapEnds.last != time { note(sinceStep: [time]) }
+    }
+
+    mutating func note(sinceStep times: [Instant]) {
+        gapEnds = (gapEnds + times.suffix(Self.gapEndsMax).filter { !gapEnds.contains($0) }).suffix(Self.gapEndsMax)
     }
 
     /// The points in their order. Of several values at `from`, `limits` shows which has held.
@@ -72,7 +76,11 @@ extension SeriesState {
             let from = max(time, reading.time.advanced(byMicroseconds: -ReadingBatch.bufferedAgeMax))
             return suspect(from: from.advanced(byMicroseconds: 1), LimitWatch(), through: reading.time, isMissed: false)
         }
-        suspect(from: time, limits, through: reading.time, isMissed: isAwaited)
+        // A clock that is right again has leapt over the readings from before its step.
+        let leapt = vigil?.timeBeforeStep.flatMap {
+            time < $0 && $0 < reading.time ? $0.advanced(byMicroseconds: 1) : nil
+        }
+        suspect(from: leapt ?? time, limits, through: reading.time, isMissed: isAwaited)
     }
 
     /// Notes the span around a late reading that breaks a limit. Only the store knows its neighbours.
@@ -166,7 +174,7 @@ extension SeriesState {
     }
 
     /// - Returns: The faults, and the breaches at `mark` and at the last reading.
-    private func replay(
+    func replay(
         _ points: [HistoryPoint], of span: Recheck, markAt mark: Instant?, in series: Series,
         _ known: [AlarmLimit]
     ) -> (faults: [AnomalyEpisode], atMark: LimitWatch, last: LimitWatch) {
@@ -175,7 +183,7 @@ extension SeriesState {
         let step = vigil?.timeBeforeStep
         for point in span.withoutReplaced(points, known) {
             // A clock that went back puts its readings among older ones, which must not interrupt a missed breach.
-            if last?.result == .unscored, span.mayBeOlder(point, thanStepFrom: step) { continue }
+            if last?.result == .unscored, watch.isBreached, span.mayBeOlder(point, thanStepFrom: step) { continue }
             if let last, watch.isBreached {
                 let held = fault(holding: last.value, from: last.time, until: point.time, in: series, watch, known)
                 faults += held.map { [$0] } ?? []
@@ -196,8 +204,10 @@ extension SeriesState {
 
     // MARK: Encoding
 
-    /// These names cannot be ids of limits.
-    private static let (gapMark, missedMark, stepMark, floorMark) = ("/gap", "/missed", "/step", "/floor")
+    /// These names cannot be ids of limits. Only 0.3 writes the last.
+    private static let (gapMark, missedMark, stepMark, tieMark, floorMark) = (
+        "/gap", "/missed", "/step", "/tie", "/floor"
+    )
 
     /// The breaches, and with them the times that the next owner needs of the vigil.
     var markedLimits: LimitWatch {
@@ -210,19 +220,20 @@ extension SeriesState {
         if let before = vigil.timeBeforeStep, before > time ?? before {
             marks.append(LimitWatch.Run(limit: Self.stepMark, since: before))
         }
-        if let floor = vigil.searchFloor { marks.append(LimitWatch.Run(limit: Self.floorMark, since: floor)) }
+
+        if vigil.isTied { marks.append(LimitWatch.Run(limit: Self.tieMark, since: .epoch)) }
         return limits.adding(marks)
     }
 
     /// Moves the marks from a decoded `limits` into the vigil.
     mutating func takeMarks() {
         guard limits.isBreached, let time else { return }
-        for mark in limits.remove([Self.gapMark, Self.missedMark, Self.stepMark, Self.floorMark]) {
+        for mark in limits.remove([Self.gapMark, Self.missedMark, Self.stepMark, Self.tieMark, Self.floorMark]) {
             if mark.limit == Self.stepMark {
                 keepVigil { $0.timeBeforeStep = mark.since }
-            } else if mark.limit == Self.floorMark {
-                keepVigil { $0.searchFloor = mark.since }
-            } else {
+            } else if mark.limit == Self.tieMark {
+                keepVigil { $0.isTied = true }
+            } else if mark.limit != Self.floorMark {
                 let isMissed = mark.limit == Self.missedMark
                 suspect(from: mark.since, limits.begun(by: mark.since), through: time, isMissed: isMissed)
             }

@@ -129,8 +129,9 @@ package struct SeriesState: Hashable, Sendable {
             let verdict = judge(late: reading, of: series, &models, now)
             if passesOver(late: verdict) { return Judged(verdict: verdict, isNewest: false) }
             let replaces = Replacement.isDue(for: reading, in: self)
-            let broken = replaces ? nil : check(late: reading, of: series, models.limits, &watched, now)
-            return Judged(verdict: broken ?? verdict, isNewest: false, isReplacement: replaces, watched: watched)
+            let checked = replaces ? nil : check(late: reading, of: series, models.limits, &watched, now)
+            let shown = checked?.result == .anomaly || verdict.result == .learning ? checked : nil
+            return Judged(verdict: shown ?? verdict, isNewest: false, isReplacement: replaces, watched: watched)
         }
         if reading.isHistory || _past.hasValue { followImport(&reading) }
         let wasBreached = limits.isBreached

@@ -31,10 +31,10 @@ extension SlotCore {
             faults.take(SeriesState.Watched(faults: found ?? [], due: due))
             if isCut { faults.news.quiet[name] = open.series[name]?.recheckAfter }
         }
-        open.series[name]?.extendTimeBeforeStep(by: points, at: wall)
         guard let old = open.series[name], now.microseconds(since: old.heardAt) >= SeriesState.backlogGrace,
             case let missed = MissedReadings(of: old, at: wall), after <= missed.searchAfter
         else { return [] }
+        Replacement(lostBy: old, of: name, among: points, known)?.apply(to: &open, &faults, models)
         let found = FoundReadings(name: name, points: missed.among(points, known, now))
         return found.judge(in: &self, &open, &models, now, at: wall)
     }

@@ -119,7 +119,7 @@ extension SlotCore {
         else { return }
         faults.take(watched)
         let isQuiet = now.microseconds(since: state.heardAt) >= SeriesState.backlogGrace
-        if isRound, isQuiet { faults.news.quiet[name] = MissedReadings(of: state, at: noticed).searchAfter }
+        if isRound, isQuiet { faults.news.quiet[name] = MissedReadings(of: state, at: noticed).watchedAfter }
         if isRound, let after = state.recheckAfter { faults.news.quiet[name] = after }
         let row = QuietRow(of: state, at: time)
         // The row of a silent device would tell the feed that the device is back.

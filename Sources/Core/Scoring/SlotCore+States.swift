@@ -202,6 +202,12 @@ extension SlotCore.Open {
             if let known = series[row.series] {
                 if let end = known.silenceEnd(of: row.series, meeting: stored) { ended.append(end) }
                 guard isLaterTaken, known.age.map({ row.age.isNewer(than: $0) }) ?? true else {
+                    // The series was heard here after the clock had gone behind its stored reading.
+                    if !isLaterTaken, !known.isAwaited,
+                        row.lastHeard.microseconds(since: known.lastHeard) > ReadingAge.lateMin
+                    {
+                        ended.append(SilenceEnd(series: row.series, start: row.time, end: row.time))
+                    }
                     series[row.series]?.complete(from: stored)
                     continue
                 }

@@ -21,6 +21,11 @@ extension AlertPoll {
         faults = try await reader.store?.newFaults(limit: Request.faultsMax) ?? []
         if request.isFull {
             alerts = try await reader.alerts(endedSince: request.alertsFrom, limit: rows)
+            if request.isFirst, !targets.isEmpty, let store = reader.store {
+                let known = Set(alerts.map(\.id))
+                alerts += try await store.alerts(lackingEndFor: targets, endedBefore: request.alertsFrom, limit: rows)
+                    .filter { !known.contains($0.id) }
+            }
             for id in Set(request.doubted).subtracting(alerts.map(\.id)) {
                 alerts += try await reader.alarms(AlarmQuery(id: id, limit: 1)).map(\.alert)
             }
@@ -30,6 +35,10 @@ extension AlertPoll {
             // Deliveries that are expired or for other targets must not use up the row limit.
             deliveries = try await reader.pendingDeliveries(
                 to: targets, after: now.advanced(byMicroseconds: -givenUpAfter), limit: rows)
+            if request.isFirst {
+                deliveries += try await reader.pendingDeliveries(to: targets, after: .distantPast, limit: rows).filter(
+                    \.isUndated)
+            }
             furtherShelvings = try await IncidentMembers(reader: reader, now: now).shelvings().filter(
                 plant.names.holds)
             if let store = reader.store { try await readEpisodes(from: store, at: now, typed: typed) }

@@ -38,7 +38,7 @@ struct AlertRole {
                 node: Alerts.Surroundings(
                     store: store, clock: clock, isSender: { standing.isSender }, flock: flock,
                     health: { await care.health() }, forecasts: { await comparisons.forecasts() },
-                    peerNews: { await comparisons.peerNews($0) },
+                    peerNews: { await comparisons.peerNews($0) }, conditions: { await comparisons.conditions(of: $0) },
                     compose: { try? await bulletins.compose($0, $1) },
                     note: { works in board.state.withLock { $0.workedAt = works ? clock.moment : nil } },
                     activeDevices: { await flockStatus.devicesOfFlock() }, subscribe: { feed.subscribe($0) },

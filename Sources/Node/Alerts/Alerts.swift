@@ -26,6 +26,7 @@ actor Alerts {
         var health: @Sendable () async -> FlockHealth
         var forecasts: @Sendable () async -> (all: [Forecast], isWhole: Bool)
         var peerNews: @Sendable (PeerAlarms) async -> [PeerAlarm]
+        var conditions: @Sendable ([Series]) async -> SeriesConditions
         /// Gives nil while the store does not answer.
         var compose: @Sendable (Bulletin, AlertSettings) async -> [AlertDelivery]?
         /// Hears after each look at the flock whether it works and can reach a person.
@@ -223,6 +224,7 @@ actor Alerts {
             log.tell(ofStore: failure)
             if var read {
                 if request.isFull { (read.deleted, read.retired) = await removals() }
+                read.conditions = await node.conditions(read.questioned)
                 read.activeDevices = core.activeDevices
                 step(.looked(read))
             } else {

@@ -13,9 +13,12 @@ struct Comparisons {
     let scoring: Scoring
     let peers: Peers
     let board: CareBoard
+    private let ownConditions = Impatience()
 
     private static let comparePeriod = Duration.seconds(1)
     private static let comparePatience = Duration.seconds(2)
+
+    private static let conditionPatience = Duration.milliseconds(500)
 
     /// Samples wait this many rounds for a node that does not answer. By then the ring names another.
     private static let compareTriesMax = 30
@@ -62,6 +65,18 @@ struct Comparisons {
         await peers.ask([owner] + peers.owners, within: Self.comparePatience) {
             try await active.answer(of: self.scoring(of: $0))
         }.given.flatMap(\.answer.alarms)
+    }
+
+    /// A hanging owner must not hold up the poll that asks, because an alarm may have to tell of it.
+    func conditions(of series: [Series]) async -> SeriesConditions {
+        guard !series.isEmpty else { return SeriesConditions() }
+        let answers = await peers.ask([owner] + peers.owners, within: Self.conditionPatience) { other in
+            guard other == owner else { return try await SeriesConditions.of(series, by: self.scoring(of: other)) }
+            return try await ownConditions.wait(Self.conditionPatience) {
+                try await SeriesConditions.of(series, by: scoring)
+            }
+        }
+        return SeriesConditions(joining: answers.given.map(\.answer), isWhole: answers.missing.isEmpty)
     }
 
     func forecasts() async -> (all: [Forecast], isWhole: Bool) {

@@ -1,4 +1,5 @@
 package import Core
+package import Telemetry
 import Transport
 
 /// The calls that ask a peer for values with their findings.
@@ -21,6 +22,21 @@ extension ForecastReply {
             .forecasts
         }
         return all
+    }
+}
+
+extension SeriesConditions {
+    /// An owner of 0.3 tells of none.
+    package static func of(_ series: [Series], by owner: Scoring) async throws -> SeriesConditions {
+        var parts: [SeriesConditions] = []
+        for start in stride(from: 0, to: series.count, by: ConditionCall.seriesMax) {
+            do {
+                let reply = try await owner.conditions(
+                    ConditionCall(Array(series[start...].prefix(ConditionCall.seriesMax))))
+                parts.append(SeriesConditions(reply.conditions, isWhole: reply.isWhole))
+            } catch ClusterActorError.unknownCall { break }
+        }
+        return SeriesConditions(joining: parts)
     }
 }
 

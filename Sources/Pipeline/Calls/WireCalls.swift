@@ -35,6 +35,7 @@ extension Scoring: WireActor {
             WireCall(18, "retract") { _ = try await $0.retract(RetractionCall(retraction)) },
             WireCall(19, "outlook") { _ = try await $0.outlook(ForecastCall(page: 0)) },
             WireCall(20, "strays") { _ = try await $0.strays(WithFindings(PeerAlarms(.family, []))) },
+            WireCall(21, "conditions") { _ = try await $0.conditions(ConditionCall([])) },
         ]
     }
 }

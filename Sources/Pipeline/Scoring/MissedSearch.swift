@@ -33,6 +33,7 @@ package struct MissedSearch {
     /// What the store fails to give holds up nothing else, and comes up again in the next round.
     /// - Returns: The pause that should follow a round.
     @discardableResult mutating func look(on owner: isolated Scoring, isRound: Bool = true) async -> Int64 {
+        try? await Self.readBackdated(on: owner)
         try? await readSpans(on: owner)
         var spent: Int64 = 0
         for page in roll.due(among: owner.slots, isRound: isRound, now: owner.clock.moment) where Self.mayAsk(owner) {
@@ -57,6 +58,26 @@ package struct MissedSearch {
     }
 
     private static func mayAsk(_ owner: isolated Scoring) -> Bool { !Task.isCancelled && owner.store.isReachable }
+
+    private static func readBackdated(on owner: isolated Scoring) async throws {
+        var page: [BackdatedReading] = []
+        repeat {
+            page = try await owner.store.backdatedReadings(after: page.last?.reading, limit: SlotCore.pointsMax)
+            var done: [Reading] = []
+            for run in BackdatedRun.runs(of: page) {
+                let after = run.searchAfter(in: owner.slot(of: run.series.device), at: owner.clock.instant)
+                let later =
+                    if let after { try await Self.page(of: run.series, after: after, on: owner) } else {
+                        [HistoryPoint]()
+                    }
+                let isPlaced = take(run.points + later, of: run.series, on: owner) { slot, models, clock in
+                    run.place(before: later, in: &slot, &models, now: clock.moment, at: clock.instant)
+                }
+                if isPlaced { done += run.settled(in: owner.slot(of: run.series.device), owner.models) }
+            }
+            if !done.isEmpty { try await owner.store.forget(backdated: done) }
+        } while page.count == SlotCore.pointsMax
+    }
 
     /// Formulas need every unscored operand, also one that is older than its series' state.
     private mutating func readSpans(on owner: isolated Scoring) async throws {
@@ -121,14 +142,20 @@ package struct MissedSearch {
     static func compare(
         _ series: Series, after: Instant, for question: RollCall.Question? = nil, on owner: isolated Scoring
     ) async throws -> Bool {
-        let from = after.advanced(byMicroseconds: 1)
-        let stored = try await owner.store.history(
-            of: series, from: from, to: .distantFuture, after: nil, limit: SlotCore.pointsMax)
+        let stored = try await page(of: series, after: after, on: owner)
         let points = question?.asMissed(stored) ?? stored
         return take(points, of: series, on: owner) { slot, models, clock in
             guard RollCall.states(of: slot) != nil else { return nil }
             return slot.catchUp(series, after: after, points, now: clock.moment, at: clock.instant, models: &models)
         }
+    }
+
+    private static func page(of series: Series, after: Instant, on owner: isolated Scoring) async throws
+        -> [HistoryPoint]
+    {
+        try await owner.store.history(
+            of: series, from: after.advanced(byMicroseconds: 1), to: .distantFuture, after: nil,
+            limit: SlotCore.pointsMax)
     }
 
     /// If the device is retired, the next flush ends that.

@@ -98,6 +98,10 @@ extension Scoring {
         Flag(await Deriving.retract(call.retraction, on: self))
     }
 
+    package distributed func conditions(_ call: ConditionCall) async throws -> ConditionReply {
+        ConditionReply(SeriesConditions(of: call.series, at: clock.instant) { slot(of: $0) })
+    }
+
     package distributed func news(_ call: LiveCall) async throws -> LiveNews {
         LiveNews(try await changes(call), turns: feed.turns(since: call.cursor))
     }

@@ -18,20 +18,14 @@ extension Scoring {
     /// Compares what has come since the last call.
     /// - Returns: The samples of labelled groups, which the caller passes to `compare` on their nodes.
     package func judgePeers() -> [Slot: [PeerSample]] {
-        let (samples, labels) = (models.peers.take(), models.peers.labels)
+        let samples = models.peers.take()
         families.take(samples, now: clock.moment)
         families.judge(now: clock.moment)
         labelled.judge(now: clock.moment)
-        var byLabel: [String: [PeerSample]] = [:]
-        for sample in labels.isEmpty ? [] : samples {
-            if let label = labels[sample.series.device] { byLabel[label, default: []].append(sample) }
-        }
-        return Dictionary(byLabel.map { (PeerWatch.slot(of: $0.key), $0.value) }, uniquingKeysWith: +)
+        return samples.bySlot(of: models.peers.labels)
     }
 
-    package distributed func compare(_ call: CompareCall) async throws {
-        labelled.take(call.samples, now: clock.moment)
-    }
+    package distributed func compare(_ new: CompareCall) async throws { labelled.take(new.samples, now: clock.moment) }
 
     package distributed func peerAlarms(_ active: PeerAlarms) async throws -> PeerAlarms {
         .init(active.kind, active.kind == .family ? families.answer(active.alarms) : labelled.answer(active.alarms))
@@ -39,5 +33,15 @@ extension Scoring {
 
     package distributed func strays(_ active: WithFindings<PeerAlarms>) async throws -> WithFindings<PeerAlarms> {
         WithFindings(try await peerAlarms(active.value))
+    }
+}
+
+extension [PeerSample] {
+    fileprivate func bySlot(of labels: [DeviceID: String]) -> [Slot: [PeerSample]] {
+        var byLabel: [String: [PeerSample]] = [:]
+        for sample in labels.isEmpty ? [] : self {
+            if let label = labels[sample.series.device] { byLabel[label, default: []].append(sample) }
+        }
+        return Dictionary(byLabel.map { (PeerWatch.slot(of: $0.key), $0.value) }, uniquingKeysWith: +)
     }
 }

@@ -75,6 +75,10 @@ package protocol FaultStore: Sendable {
     /// Up to `query.limit` matching faults that began in the query's range, latest start first.
     func faults(_ query: AnomalyQuery) async throws(StoreError) -> [AnomalyEpisode]
 
+    /// The alerts that ended before `time`, although the last message that one of these targets got says otherwise.
+    func alerts(lackingEndFor targets: [String], endedBefore time: Instant, limit: Int) async throws(StoreError)
+        -> [Alert]
+
     /// Up to `limit` faults that no alarm has taken yet, highest score first.
     func newFaults(limit: Int) async throws(StoreError) -> [AnomalyEpisode]
 

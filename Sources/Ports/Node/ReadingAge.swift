@@ -19,6 +19,9 @@ package struct ReadingAge: Hashable, Sendable {
         self.heard = heard
     }
 
+    /// Whether the reading has the time of its receipt, as one without a timestamp does.
+    package var isOfItsReceipt: Bool { (0...Self.aheadMin).contains(time.microseconds(since: heard)) }
+
     package func isNewer(than other: ReadingAge) -> Bool {
         if time == other.time { return false }
         return time > other.time ? !givesWay(to: other) : other.givesWay(to: self)

@@ -59,7 +59,7 @@ enum SQLiteDeliveries {
         """
     static let update = """
         UPDATE deliveries SET state = ?1, attempts = ?2, next = ?3, tried = ?7, trouble = ?8, receipt = nullif(?15, '')
-        WHERE alert = ?4 AND event = ?5 AND target = ?6 AND state = 0 AND attempts <= ?2
+        WHERE alert = ?4 AND event = ?5 AND target = ?6 AND state = 0 AND (attempts <= ?2 OR ?1 = 1)
         """
     static let forget = """
         DELETE FROM deliveries WHERE (alert, event, target) IN (

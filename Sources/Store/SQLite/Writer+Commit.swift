@@ -89,6 +89,11 @@ private struct SQLiteCommitStep {
         let transaction = try DeedTable.sift(whole, newest: newest, now: SystemClock().instant, connection)
         discarded = UInt64(whole.readingsCount - transaction.readingsCount)
         guard let oldest = transaction.batches.map(\.readings.receivedAt).min() else { return }
+        let question = BackdatedTable.clock(of: transaction.log)
+        let clock = try connection.select(question.sql, question.values, BackdatedTable.clock(in:)).first
+        for note in BackdatedTable.noting(transaction, after: clock, .sqlite) {
+            try connection.run(note.sql, note.values)
+        }
         let tombstones = try Tombstones(connection, since: oldest)
         let directory = SeriesDirectory(session: session, connection: connection)
         try directory.align()

@@ -54,6 +54,24 @@ struct FaultBench {
         stored.insert(point, at: stored.lastIndex { $0.time <= point.time }.map { $0 + 1 } ?? 0)
     }
 
+    /// Has the owner read the notes that the commits of these readings leave.
+    mutating func commit(
+        _ readings: [(time: Instant, value: Double)], receivedAt: Instant? = nil, _ clock: inout LogClock
+    ) {
+        let series = Series(device: SlotBench.device, metric: Metric(unchecked: "t"))
+        var verdicts = VerdictBatch()
+        verdicts.append(.unscored)
+        let notes = readings.flatMap { time, value in
+            let batch = ReadingBatch(
+                receivedAt: receivedAt ?? time, readings: [Reading(series: series, time: time, value: value)])
+            return clock.take(ScoredBatch(position: .start, readings: batch, verdicts: verdicts))
+        }
+        for run in BackdatedRun.runs(of: notes) {
+            let later = run.searchAfter(in: slot, at: time()).map { after in stored.filter { $0.time > after } }
+            _ = run.place(before: later ?? [], in: &slot, &models, now: moment, at: time())
+        }
+    }
+
     /// Waits while the store answers.
     mutating func compare(for seconds: Int64) {
         for _ in 0..<seconds {

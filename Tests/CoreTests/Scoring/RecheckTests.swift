@@ -70,10 +70,12 @@ import Testing
 
     @Test func aDoorThatOpensUnscoredAfterTheClockWentBackIsFound() {
         var owner = Self.quietDoor()
+        var clock = LogClock(reached: owner.time())
         owner.offset -= 86_400
         owner.wait(10)
         let broken = owner.time()
         owner.store(9)
+        owner.commit([(broken, 9)], &clock)
         owner.compare(for: 120)
         #expect(Set(owner.faults.map(\.limitSince)) == [broken])
         #expect(owner.slot.takeChanged(atMost: 9).first?.replacesThrough != nil)

@@ -39,6 +39,17 @@ import Testing
     ])
     func anOldReadingIsNoRecovery(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
 
+    /// Most have a stepped clock and a crash, after which only an owner or a log knows the order of the readings.
+    @Test(arguments: [
+        3, 941_314, 941_591, 941_654, 941_914, 941_917, 942_096, 942_202, 942_419, 942_678, 943_001, 943_104, 943_145,
+        943_361, 943_479, 943_556, 943_671, 943_716, 944_219, 944_361, 944_377, 944_595, 945_449, 945_727, 946_396,
+        946_645, 946_862, 947_562, 947_599, 947_701, 948_301, 949_037, 949_060, 949_254, 949_293, 949_388, 950_777,
+        952_126, 952_247, 952_408, 953_507, 954_067, 955_166, 955_488, 956_162, 957_419, 958_708, 958_924, 959_746,
+        959_766, 960_064, 960_133, 961_585, 964_890, 965_046, 967_072, 967_284, 968_758, 969_466, 969_923, 972_399,
+        973_199, 973_719, 977_226, 977_398, 978_439, 979_460, 982_966, 984_746, 988_578,
+    ])
+    func theOrderOfTheStoreMisleadsNoAlarm(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
+
     @Test(arguments: [930_610, 930_954, 931_270, 932_826])
     func eachFaultOfABacklogIsListedAndTold(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
 

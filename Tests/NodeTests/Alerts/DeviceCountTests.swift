@@ -1,4 +1,5 @@
 import Alerting
+import Core
 import Logging
 import PlantKit
 import Platform
@@ -22,7 +23,8 @@ import Testing
         let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
         let node = Alerts.Surroundings(
             store: store, clock: SystemClock(), isSender: { true }, flock: { "f" }, health: { FlockHealth([]) },
-            forecasts: { ([], true) }, peerNews: { _ in [] }, compose: { _, _ in nil }, note: { _ in examine.finish() },
+            forecasts: { ([], true) }, peerNews: { _ in [] }, conditions: { _ in .init() }, compose: { _, _ in nil },
+            note: { _ in examine.finish() },
             activeDevices: {
                 for await _ in examined {}
                 return 700

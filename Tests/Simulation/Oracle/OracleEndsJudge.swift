@@ -8,7 +8,7 @@ package struct OracleEndsJudge {
     /// When a sender last said of each alarm that it is active, in true seconds.
     private var toldAt: [AlertID: Int] = [:]
 
-    /// Until when an end may wait: for the alarm's first message, and while the `for` of a new breach runs.
+    /// Until when an end may wait: for the message of the alarm's start or return, and while the `for` of a new breach runs.
     static func wait(_ id: AlertID, _ receiver: OracleReceiver, in world: OracleWorld) -> Int {
         let episode = world.store.alarms[id].flatMap { $0.alert.what == .limit ? $0.alert.episode : nil }
         let own = world.truth.breaches.filter {
@@ -22,7 +22,8 @@ package struct OracleEndsJudge {
                 // In trouble, the sender may have missed the reading that ends the breach, and an owner its start.
                 return world.wellSince < $0.span.lowerBound
                     ? min($0.overAt, ranOut) : min($0.overAt, world.wellSince) + $0.patience + 60
-            }.reduce(receiver.log.first { $0.key.alert == id }?.at ?? 0, max)
+            }.reduce(
+                receiver.log.last { $0.key.alert == id && ["first", "returned"].contains($0.occasion) }?.at ?? 0, max)
     }
 
     mutating func check(_ alert: Alert, _ event: AlertDelivery.Event, in world: OracleWorld) {
@@ -45,7 +46,13 @@ package struct OracleEndsJudge {
             let heard = world.plant.probes.filter {
                 episode.isSilenceOfSeries ? $0.series == episode.series : $0.series.device == episode.series.device
             }
-            lasts = !heard.contains { $0.samples.contains { (since...world.age).contains($0.arrival) } }
+            lasts = !heard.contains { probe in
+                // A contact has no pace, so any later reading ends its silence, even one that the sender learns of late.
+                let last = probe.samples.last { probe.interval == 0 && world.stamp(of: $0.at, probe) == alert.through }
+                return probe.samples.contains {
+                    $0.arrival <= world.age && ($0.arrival >= since || $0.arrival > last?.arrival ?? .max)
+                }
+            }
         }
         if lasts { findings.append("a lasting fault has recovered: at \(world.age) s, \(world.words(episode))") }
     }

@@ -1,4 +1,5 @@
 import Alerting
+import Detection
 import Ports
 import Telemetry
 
@@ -72,5 +73,23 @@ package enum OracleFault: String, CaseIterable, Sendable {
             }
         default: break
         }
+    }
+}
+
+/// The limits with the faults `noTimer` and `patternsIgnored`.
+extension OraclePlant {
+    var endlessLimits: LimitIndex {
+        let endless = limits.map {
+            AlarmLimit(
+                id: $0.id, metric: $0.metric, devices: $0.devices, place: $0.place, low: $0.low, high: $0.high,
+                hysteresis: $0.hysteresis, patience: AlarmLimit.patienceMax, priority: $0.priority)
+        }
+        return LimitIndex(endless, places: DeviceMap(places))
+    }
+
+    var literalLimits: LimitIndex {
+        LimitIndex(
+            probes.flatMap { probe in probe.limits.filter { $0.metric == probe.series.metric } },
+            places: DeviceMap(places))
     }
 }

@@ -35,6 +35,10 @@ struct OracleStatusJudge {
             let last = receiver.log.last { ids.contains($0.key.alert) }
             let isTrue: Bool
             switch status.state {
+            // While writes fail, a message goes out a step before the store has it.
+            case .sent
+            where world.weather.has(.repliesLost, at: world.age) && last?.at ?? 0 >= world.age - OracleWorld.step:
+                isTrue = true
             case .sent where !alarm.isOver:
                 let priority = alarm.alert.what == .far ? .low : alarm.alert.priority
                 isTrue = ids.contains {

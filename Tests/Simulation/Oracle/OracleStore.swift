@@ -23,10 +23,22 @@ struct OracleStore {
     var mutes: [Mute] = []
     var work: [Shelving] = []
     var unscored: [Series: ClosedRange<Instant>] = [:]
+    var backdated: [BackdatedReading] = []
+    private var clock = LogClock()
+    private(set) var firstSeen: [Series: Instant] = [:]
 
     // MARK: Writing
 
-    mutating func add(_ row: Row, to series: Series) {
+    mutating func commit(_ batch: ScoredBatch, at wall: Instant) {
+        backdated += clock.take(batch)
+        for index in 0..<batch.readings.count {
+            let reading = batch.readings[index]
+            if firstSeen[reading.series] == nil { firstSeen[reading.series] = wall }
+            add(Row(time: reading.time, value: reading.value, verdict: batch.verdicts[index]), to: reading.series)
+        }
+    }
+
+    private mutating func add(_ row: Row, to series: Series) {
         let place = readings[series]?.lastIndex { $0.time <= row.time }.map { $0 + 1 } ?? 0
         readings[series, default: []].insert(row, at: place)
         guard row.verdict.result == .unscored else { return }
@@ -91,7 +103,7 @@ struct OracleStore {
         for new in change.deliveries {
             if let index = deliveries.lastIndex(where: { $0.key == new.key }) {
                 var old = deliveries[index]
-                guard old.state == .pending, old.attempts <= new.attempts else { continue }
+                guard old.state == .pending, old.attempts <= new.attempts || new.state == .delivered else { continue }
                 (old.state, old.attempts, old.next) = (new.state, new.attempts, new.next)
                 (old.tried, old.trouble) = (new.tried, new.trouble)
                 deliveries[index] = old
@@ -162,13 +174,15 @@ struct OracleStore {
         guard request.isFull else { return look }
         look.alerts = alarms.values.map(\.alert).filter {
             $0.episode.end ?? .distantFuture >= request.alertsFrom || request.doubted.contains($0.id)
+                || (request.isFirst && lacksEnd($0.id))
         }
         .sorted { $0.id < $1.id }
         let ids = Set(look.alerts.map(\.id) + request.unsettled)
         look.told = deliveries.filter { ids.contains($0.key.alert) }
         let oldest = now.advanced(byMicroseconds: -settings.limits.givenUpAfter)
         look.deliveries = deliveries.filter { one in
-            one.state == .pending && one.created > oldest && settings.targets.contains { $0.id == one.key.target }
+            one.state == .pending && (one.created > oldest || (request.isFirst && one.isUndated))
+                && settings.targets.contains { $0.id == one.key.target }
         }
         var query = AnomalyQuery(from: request.from, to: request.to, limit: .max)
         query.lateFrom = now.advanced(byMicroseconds: -ReadingBatch.historyAge)
@@ -178,6 +192,12 @@ struct OracleStore {
             look.followed[one.alert] = episodes(of: one.cause, one.query, at: now)
         }
         return look
+    }
+
+    private func lacksEnd(_ id: AlertID) -> Bool {
+        Dictionary(grouping: deliveries.filter { $0.key.alert == id && $0.state == .delivered }, by: \.key.target)
+            .values
+            .contains { $0.max { $0.created < $1.created }?.key.event.isEnd == false }
     }
 
     func typed(_ episode: AnomalyEpisode) -> AnomalyEpisode {

@@ -43,8 +43,7 @@ struct OracleTruth {
 
     private(set) var breaches: [Breach] = []
     private(set) var duties: [Duty] = []
-    /// The number of breaches that are no duty because of `isMisplaced`.
-    private(set) var excusedCount = 0
+
     private let weather: OracleWeather
 
     /// The seconds that an owner takes to find in the store what it has missed.
@@ -132,10 +131,7 @@ struct OracleTruth {
     /// Every breach that outlasts its `for` is a duty. What the owner has missed, it has to find in the store.
     private mutating func addDuties(of breach: Breach, _ probe: OraclePlant.Probe, _ losses: [Range<Int>]) {
         let span = breach.span
-        guard span.count > breach.patience else { return }
-        guard let first = breach.samples.first(where: { probe.route != .unstamped || !isMisplaced(at: $0.at) }),
-            span.upperBound - first.at > breach.patience
-        else { return excusedCount += 1 }
+        guard span.count > breach.patience, let first = breach.samples.first else { return }
         var due = max(first.at + breach.patience, first.arrival)
         if let loss = losses.filter({ $0.touches(span.lowerBound..<due) }).map(\.upperBound).max() {
             // A breach that is over shows only with the reading that ends it.
@@ -153,16 +149,6 @@ struct OracleTruth {
         guard !lasting.isEmpty else { return }
         duties.append(
             Duty(probe: breach.probe, kind: .above, priority: priority, span: span, known: lasting, isWorse: true))
-    }
-
-    /// Whether a reading gets the time of a clock that is behind, is lost to its owner, and cannot be looked for until
-    /// the clock is right again. It then lies among the store's old readings, and nothing marks it as new.
-    private func isMisplaced(at time: Int) -> Bool {
-        weather.losses.contains { loss in
-            let found = weather.storeSettled(from: loss.upperBound, for: Self.recheck + Self.catchUp)
-            return loss.contains(time) && weather.wall(time) < weather.trueTime(time)
-                && weather.wall(found) == weather.trueTime(found)
-        }
     }
 
     /// The timeout is three intervals. It may have tripled if the owner has seen longer pauses, and every new owner

@@ -3,28 +3,6 @@ import Detection
 import Ports
 import Telemetry
 
-/// A node in its scoring role. One slot holds all devices.
-struct OracleOwner {
-    var slot = SlotCore(slot: Slot(0))
-    var limits = LimitIndex()
-    /// What waits for the store.
-    var faults: [AnomalyEpisode] = []
-    var silences: [Silence] = []
-    var silenceEnds: [SilenceEnd] = []
-    var quiet: [Series: Instant] = [:]
-    /// The series that the live feed has reported as silent.
-    var silent: Set<Series> = []
-
-    mutating func readSpans(in store: inout OracleStore, _ models: ModelRegistry) {
-        guard !store.unscored.isEmpty, RollCall.states(of: slot) != nil else { return }
-        for (series, span) in exchange(&store.unscored, with: [:]).sorted(by: { $0.key < $1.key }) {
-            guard let times = OvertakenReadings.times(within: span, of: series, in: slot, models) else { continue }
-            let points = store.history(of: series, from: times.lowerBound).filter { times.contains($0.time) }
-            OvertakenReadings.take(points, of: series, into: &slot, models)
-        }
-    }
-}
-
 /// Mirrors the ingest path and the driver `Scoring`.
 extension OracleWorld {
     func startOwner() {
@@ -33,24 +11,13 @@ extension OracleWorld {
         handle(.owned(from: nil))
     }
 
-    private var ownersLimits: LimitIndex {
-        guard fault == .patternsIgnored else { return limits }
-        return LimitIndex(
-            plant.probes.flatMap { probe in probe.limits.filter { $0.metric == probe.series.metric } },
-            places: DeviceMap(plant.places))
-    }
+    private var ownersLimits: LimitIndex { fault == .patternsIgnored ? plant.literalLimits : limits }
 
     func use(_ limits: LimitIndex) {
         models.limits = limits
         owner?.limits = limits
         owner?.slot.checkLimitsAgain()
-        guard fault == .noTimer else { return }
-        let endless = plant.limits.map {
-            AlarmLimit(
-                id: $0.id, metric: $0.metric, devices: $0.devices, place: $0.place, low: $0.low, high: $0.high,
-                hysteresis: $0.hysteresis, patience: AlarmLimit.patienceMax, priority: $0.priority)
-        }
-        owner?.limits = LimitIndex(endless, places: DeviceMap(plant.places))
+        if fault == .noTimer { owner?.limits = plant.endlessLimits }
     }
 
     func crashOwner() { owner = nil }
@@ -114,12 +81,13 @@ extension OracleWorld {
 
     private func receive(_ batch: ReadingBatch) {
         let scored = weather.has(.ownerCutOff, at: age) ? nil : score(batch)
+        var verdicts = VerdictBatch()
+        defer { unstored.append((ScoredBatch(position: .start, readings: batch, verdicts: verdicts), age)) }
         for index in 0..<batch.count {
             let (reading, verdict) = (batch[index], scored?[index] ?? .unscored)
             var judged: String { "\(verdict.result) \(verdict.model)\(verdict.isLate ? " late" : "")" }
             tell("\(reading.series) \(reading.value) of \(seconds(reading.time)): \(judged) \(verdict.reason ?? "")")
-            unstored.append(
-                (reading.series, OracleStore.Row(time: reading.time, value: reading.value, verdict: verdict), age))
+            verdicts.append(verdict)
             guard scored != nil, !verdict.isLate else { continue }
             owner?.silent.remove(reading.series)
             let metric = LatestMetric(
@@ -155,7 +123,7 @@ extension OracleWorld {
         guard !unstored.isEmpty, !isStoreAway else { return }
         let newest = age - (weather.has(.storeLags, at: age) ? OracleWeather.lag : 0)
         let due = unstored.prefix { $0.at <= newest }
-        for (series, row, _) in due { store.add(row, to: series) }
+        for (batch, _) in due { store.commit(batch, at: wall) }
         unstored.removeFirst(due.count)
     }
 
@@ -172,7 +140,9 @@ extension OracleWorld {
             store.note(faults: faults)
             if !losesReply() { owner?.faults = [] }
         }
-        owner?.readSpans(in: &store, models)
+        for end in owner?.search(&store, &models, isRound: age.isMultiple(of: 30), now: moment, at: wall) ?? [] {
+            hearAgain(end)
+        }
         catchUp()
         if owner?.silences.isEmpty == false || owner?.silenceEnds.isEmpty == false { tellSilences() }
         guard age.isMultiple(of: Self.flushEvery) else { return }

@@ -124,6 +124,8 @@ extension OracleWorld {
             }
             var look = store.look(request, settings, at: wall)
             look.activeDevices = 3
+            let asked = weather.has(.ownerCutOff, at: age) ? nil : owner
+            look.conditions = asked?.conditions(of: look.questioned, at: wall) ?? SeriesConditions(isWhole: false)
             fault?.spoil(&look, from: store)
             return (.looked(look), delay)
         case .record(let number, let change):

@@ -18,8 +18,7 @@ package final class OracleWorld {
     package private(set) var story: [String] = []
     /// The number of faults that had to be alarms.
     package var dutiesCount: Int { truth.duties.count }
-    /// The number of faults that fall under the known limitation about wrong clocks (docs/use/alarms.md).
-    package var excusedCount: Int { truth.excusedCount }
+
     package var alarmsCount: Int { store.alarms.count }
     package var messagesCount: Int { receivers.reduce(0) { $0 + $1.log.count } }
 
@@ -43,7 +42,7 @@ package final class OracleWorld {
     var store: OracleStore
     var isStoreAway = false
     /// Scored readings on their way to the store.
-    var unstored: [(series: Series, row: OracleStore.Row, at: Int)] = []
+    var unstored: [(batch: ScoredBatch, at: Int)] = []
     /// The number of each probe's readings that have arrived.
     var arrived: [Int]
     var models = ModelRegistry()

@@ -5,6 +5,7 @@ import Testing
 
 extension ConformanceCase {
     static let alarms: [ConformanceCase] = [
+        .init("an old alert is found while a receiver lacks its end", endsLacking),
         .init("the members of an incident are joined, and find it", membersJoined),
         .init("findings and the endings of members are stored as fields", storedFields),
         .init("an alert is an alarm, and begins again", alarmsAgain),

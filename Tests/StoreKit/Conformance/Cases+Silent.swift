@@ -18,6 +18,7 @@ extension ConformanceCase {
         .init("the states of many series are read at once", statesOfSeries),
         .init("the series of slots are listed and counted without a state too", seriesOfSlots),
         .init("unscored readings are noted until an owner has seen them all", unscoredSpans),
+        .init("a log notes the readings of a clock that went back", backdatedReadings),
     ]
 
     /// Makes devices report at strictly increasing times and returns those times.
@@ -141,6 +142,22 @@ extension ConformanceCase {
         #expect(try await store.unscoredSpans(after: .min, limit: 9).map(\.times) == [Make.time(1)...Make.time(4)])
         _ = try await store.delete(one.device)
         #expect(try await store.unscoredSpans(after: .min, limit: 9) == [])
+    }
+
+    private static func backdatedReadings(_ store: any Store) async throws {
+        func receive(_ device: String, at second: Int64, log: UInt64 = 1) async throws -> Reading {
+            let reading = Reading(series: Make.series(device), time: Make.time(second), value: -0.1)
+            try await store.append([reading], to: Make.log(log), receivedAt: reading.time)
+            return reading
+        }
+        _ = try await [receive("a", at: 1_000), receive("a", at: 990), receive("c", at: 0, log: 2)]
+        let behind = try await [receive("a", at: 1), receive("a", at: 2), receive("b", at: 1)]
+        _ = try await receive("a", at: 1_001)
+        let notes = behind.map { BackdatedReading($0, step: Make.time(1_000), wasFollowed: true) }
+        #expect(try await store.backdatedReadings(after: nil, limit: 9) == notes)
+        #expect(try await store.backdatedReadings(after: behind[0], limit: 1) == [notes[1]])
+        try await store.forget(backdated: [behind[0], behind[2]])
+        #expect(try await store.backdatedReadings(after: nil, limit: 9) == [notes[1]])
     }
 
     private static func byRhythm(_ store: any Store) async throws {

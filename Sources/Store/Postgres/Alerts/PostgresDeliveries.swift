@@ -69,7 +69,7 @@ enum PostgresDeliveries {
                 FROM unnest($1, $2, $3, $4, $5, $6, $7, $8, $9, $10) AS given (\(givenColumns))
                 JOIN deliveries ON deliveries.alert = given.alert AND deliveries.event = given.event
                     AND deliveries.target = given.target
-                WHERE deliveries.state = 0 AND deliveries.attempts <= given.attempts
+                WHERE deliveries.state = 0 AND (deliveries.attempts <= given.attempts OR given.state = 1)
                 ORDER BY deliveries.alert, deliveries.event, deliveries.target
                 FOR NO KEY UPDATE OF deliveries) AS given
             WHERE deliveries.alert = given.alert AND deliveries.event = given.event

@@ -57,7 +57,7 @@ struct PostgresCommitStep {
     private mutating func commit() throws(Failure) -> Checkpoint {
         let opening = try link.pipeline([
             .init("BEGIN"), DeletionLock.keepOut, .init(shared: CheckpointTable.lock(transaction.log)),
-            Self.readFlock,
+            Self.readFlock, .init(shared: BackdatedTable.clock(of: transaction.log)),
         ])
         let found = try opening[2].decoded(CheckpointTable.row).first
         guard var row = found, row.position == transaction.start, row.writer == transaction.writer else {
@@ -73,7 +73,9 @@ struct PostgresCommitStep {
         row.damaged &+= transaction.damaged
         let removal = Outline.removal(for: rows, now: flock.time(0, 2))
         late = removal.series
-        let notes = UnscoredTable.noting(unscored, .postgres)
+        let clock = try opening[4].decoded(BackdatedTable.clock(in:)).first
+        let notes =
+            UnscoredTable.noting(unscored, .postgres) + BackdatedTable.noting(transaction, after: clock, .postgres)
         let changes = ReadingCounts.statements(counts) + removal.statements + notes.map(Link.Statement.init(shared:))
         let ending = changes + [.init(shared: CheckpointTable.write(row)), .init("COMMIT")]
         try Link.checkCommitted(try link.pipeline(ending).last)

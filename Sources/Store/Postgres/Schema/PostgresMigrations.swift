@@ -14,7 +14,7 @@ enum PostgresMigrations {
         "alerts", "deliveries", "mutes", "shadow_scores", "limits", "device_names", "name_stamp", "mqtt_records",
         "faults", "incident_members", "link_key", "setup", "journal", "marks", "deeds", "imports", "unnoted_series",
         "alarm_acts", "plant_head", "plant_facts", "plant_changes", "plant_edits", "released_writes", "unscored_spans",
-        "import_claims",
+        "import_claims", "backdated_readings",
     ]
 
     /// Names are compared as bytes. `result` is `ScoreResult`'s raw value; the two partial indexes hold only anomalies.
@@ -289,6 +289,6 @@ enum PostgresMigrations {
         SQLDialect.postgres.findingColumns, MemberTable.endings,
         SQLDialect.postgres.addition(ofTime: "other_since", to: "faults"),
         SQLDialect.postgres.addition(ofTime: "deferred_start", to: "alerts"),
-        UnscoredTable.addition, ImportClaims.addition(.postgres),
+        UnscoredTable.addition, ImportClaims.addition(.postgres), BackdatedTable.addition,
     ]
 }

@@ -52,6 +52,8 @@ enum CallFuzz: FuzzCheck {
         { check(SeriesTally.self, $0) }, { check(AlarmPage.self, $0) }, { _ = try? AlarmParcel(Array($0)) },
         { _ = try? ByteReader.read(all: $0) { reader throws(FormatError) in try LiveNews(decoding: &reader) } },
         { check(RetractionCall.self, $0) },
+        { check(ConditionCall.self, $0) },
+        { check(ConditionReply.self, $0) },
     ]
 
     static func run(_ bytes: UnsafeRawBufferPointer) {

@@ -1,0 +1,90 @@
+import Core
+import Detection
+import Ports
+import Telemetry
+
+/// Decides by the owners' conditions whether a limit is still broken or a silence lasts. The store tells only when it
+/// ended, because its order misleads after a step of the clock, and it has readings that nobody has judged.
+struct OwnersWord {
+    let conditions: SeriesConditions
+    /// Since when the store answers, which a new owner needs.
+    let informed: Moment
+
+    /// Whether an alarm goes on although the store shows this end.
+    func denies(_ end: Instant, of entry: AlertEntry, _ context: AlarmContext, _ step: Step) -> Bool {
+        let (episode, limits) = (entry.episode, context.limits)
+        guard !entry.isOver, entry.standing != nil || context.isWatched(episode) else { return false }
+        if entry.stands(at: step.moment, limits) { return true }
+        let breach = episode.kind == .anomaly ? episode.limitSince ?? .distantPast : .distantPast
+        if episode.kind == .anomaly, entry.standing?.start ?? end > end || (end <= breach && breach <= step.time) {
+            return true
+        }
+        guard let condition = conditions.all[episode.series] else {
+            return !conditions.isWhole
+                && step.moment.microseconds(since: max(entry.confirmed, informed)) < limits.goneAfter
+        }
+        guard episode.kind == .anomaly else { return presence(for: episode, condition) == .silent }
+        guard let since = condition.breachedSince, condition.row.metric.verdict.result == .anomaly,
+            !context.isOnOtherSide(condition.row.metric.value, of: episode)
+        else { return false }
+        // A breach that began after the end is a return of the alarm, unless the alarm has taken it up already.
+        return since <= end || end <= breach || condition.isBehind
+    }
+
+    /// Whether a series is still silent since this very start, whatever reading seems to follow.
+    func lasts(_ episode: AnomalyEpisode) -> Bool {
+        guard episode.isSilenceOfSeries, let condition = conditions.all[episode.series] else { return false }
+        return condition.isBehind && condition.row.metric.time == episode.start
+    }
+
+    /// Whether a series' silence seems to have ended before it was noticed, and its owner cannot be asked now.
+    func awaits(_ episode: AnomalyEpisode) -> Bool {
+        episode.isSilenceOfSeries && episode.end ?? .distantFuture < episode.peak && !conditions.isWhole
+            && conditions.all[episode.series] == nil
+    }
+
+    /// Whether the episode is no news, and seems to last only because its end came after the clock went back.
+    func isBygone(_ episode: AnomalyEpisode, beside entries: [AlertEntry]) -> Bool {
+        guard episode.end == nil, let condition = conditions.all[episode.series], condition.isBehind,
+            condition.row.metric.time < episode.start
+        else { return false }
+        guard episode.kind == .anomaly else { return !episode.isSilenceOfSeries && condition.device == .reporting }
+        return episode.isWatchedFault && episode.limitSince == nil && condition.breachedSince == nil
+            && entries.contains { $0.isOver && $0.episode.start <= episode.start }
+    }
+
+    /// Ends the alarms whose end neither the live feed nor the store has shown. Both get until the next poll, because
+    /// they know when the end came.
+    func endWhatIsOver(_ book: inout AlarmBook, _ step: inout Step) {
+        for line in book.lines.active where line.strand.isInReadings {
+            guard let condition = conditions.all[line.series] else { continue }
+            for (index, entry) in book.lines[line].enumerated() where !entry.isOver {
+                let row = condition.row.metric
+                let hasSwung = condition.isBehind && book.context.isOnOtherSide(row.value, of: entry.episode)
+                let isGone = hasSwung || isOver(entry, by: condition)
+                if isGone || entry.goneAt != nil {
+                    book.mark(at: index, in: line) { $0.goneAt = isGone ? step.moment : nil }
+                }
+                guard isGone, let before = entry.goneAt, before >= entry.confirmed,
+                    step.moment.microseconds(since: entry.confirmed) >= book.limits.standsFor
+                else { continue }
+                let end = entry.end(notBefore: row.time > entry.alert.through ? row.time : step.time)
+                book.hear(entry.episode.with(start: entry.alert.through, end: end), .store, &step)
+            }
+        }
+    }
+
+    private func isOver(_ entry: AlertEntry, by condition: SeriesCondition) -> Bool {
+        let row = condition.row
+        guard entry.episode.kind == .anomaly else {
+            return presence(for: entry.episode, condition) == .reporting
+                && (!entry.episode.isSilenceOfSeries || row.metric.time != entry.alert.through)
+        }
+        return entry.episode.isWatchedFault && condition.breachedSince == nil && row.metric.verdict.result != .anomaly
+            && (condition.isBehind || (row.isSignOfLife && row.metric.time > entry.alert.through))
+    }
+
+    private func presence(for silence: AnomalyEpisode, _ condition: SeriesCondition) -> SeriesCondition.Presence {
+        silence.isSilenceOfSeries ? condition.series : condition.device
+    }
+}

@@ -1,0 +1,127 @@
+package import Detection
+package import Ports
+package import Telemetry
+
+/// The backdated readings of one series, which its owner puts in their true place: after the step of the clock, and before
+/// all that came once the clock was right again (docs/develop/decisions/0073).
+package struct BackdatedRun: Sendable {
+    package let series: Series
+    /// In the order of their times. Those that no owner has followed are `unscored`.
+    package let points: [HistoryPoint]
+    private let step: Instant
+
+    package static func runs(of notes: [BackdatedReading]) -> [BackdatedRun] {
+        Dictionary(grouping: notes, by: \.reading.series).sorted { $0.key < $1.key }.map { series, own in
+            let points = own.map {
+                HistoryPoint(
+                    time: $0.reading.time, value: $0.reading.value, score: 0,
+                    result: $0.wasFollowed ? .normal : .unscored)
+            }
+            return BackdatedRun(series: series, points: points, step: own.map(\.step).max() ?? .epoch)
+        }
+    }
+
+    /// The time after which `place` needs the stored readings, because the clock is right again and the state lacks them.
+    package func searchAfter(in slot: SlotCore, at wall: Instant) -> Instant? {
+        RollCall.states(of: slot)?[series]?.time ?? .distantFuture <= step && step < wall ? step : nil
+    }
+
+    /// - Returns: The silences that ended; nil if the slot cannot take readings now.
+    package func place(
+        before later: [HistoryPoint], in slot: inout SlotCore, _ models: inout ModelRegistry, now: Moment,
+        at wall: Instant
+    ) -> [SilenceEnd]? {
+        guard RollCall.states(of: slot) != nil, var open = slot.takeOpen() else { return nil }
+        defer { slot.state = .open(open) }
+        let known = models.limits.limits(of: series)
+        guard let last = points.last, points.allSatisfy(\.value.isFinite) else { return [] }
+        var state = open.series[series] ?? SeriesState()
+        guard let time = state.time else {
+            // `RollCall` gives the series a state, unless it was deleted.
+            if slot.tombstones[series.device] == nil { slot.faults.take(check(points, before: &state, known, now)) }
+            return []
+        }
+        let isBehind = time < state.vigil?.timeBeforeStep ?? time
+        let isFromBefore =
+            time.microseconds(since: wall) > ReadingAge.lateMin || (!isBehind && time <= step && step < wall)
+        var new = points.filter { $0.time > time }
+        if isFromBefore, step > .epoch, time > last.time, state.isAwaited || last.result == .unscored {
+            new = points
+            // A new owner cannot tell how long the value before the step has held.
+            if state.isAwaited,
+                let held = state.fault(
+                    holding: state.heldValue, from: time, until: .distantFuture, in: series, state.limits, known),
+                !state.verdict.isLate
+            {
+                slot.faults.take(SeriesState.Watched(faults: [held]))
+            }
+        } else if time > step {
+            slot.faults.take(check(points.filter { $0.time <= time }, before: &state, known, now))
+            state.keepVigil { shorten(&$0.rechecks, from: last.time) }
+        }
+        open.series[series] = state
+        let rowsCount = slot.faults.news.rows.count
+        let ended = FoundReadings(name: series, points: new, areBackdated: true).judge(
+            in: &slot, &open, &models, now, at: wall)
+        // The series may have readings up to the step that no saved state has seen.
+        if time <= step, !new.isEmpty || isBehind || points.contains(where: { $0.time == time }) {
+            open.series[series]?.keepVigil { vigil in
+                (vigil.timeBeforeStep, vigil.hasStepped) = (max(vigil.timeBeforeStep ?? step, step), true)
+                for index in vigil.rechecks.indices { vigil.rechecks[index].note(sinceStep: points.map(\.time)) }
+            }
+            if state.vigil?.timeBeforeStep ?? .distantPast < step { open.series[series]?.unsaved.noteNews() }
+        }
+        let since = later.filter { $0.time < wall }
+        guard !new.isEmpty, !since.isEmpty else { return ended }
+        // The live feed must not take a backdated value for the present one.
+        slot.faults.news.rows.removeSubrange(rowsCount...)
+        return ended + FoundReadings(name: series, points: since).judge(in: &slot, &open, &models, now, at: wall)
+    }
+
+    /// An owner that began with the wrong clock would check all history again, which seems to lie in its gap.
+    private func shorten(_ spans: inout [Recheck], from last: Instant) {
+        let from = step.advanced(byMicroseconds: -SeriesState.firstLookBack)
+        for index in spans.indices where spans[index].from <= last && last < from && step < spans[index].through {
+            (spans[index].from, spans[index].limits) = (from, LimitWatch())
+        }
+    }
+
+    /// The readings whose notes can go after `place`. The newest of a watched series stays until its state is saved.
+    package func settled(in slot: SlotCore, _ models: ModelRegistry) -> [Reading] {
+        let state = models.limits.limits(of: series).isEmpty ? nil : slot.series?[series]
+        let unsaved = state?.isChanged == true ? state?.time : nil
+        return points.filter { $0.time != unsaved }.map { Reading(series: series, time: $0.time, value: $0.value) }
+    }
+
+    /// Checks readings that the state has overtaken. Nothing tells how long the last has held, so its `for` counts as run out.
+    private func check(_ points: [HistoryPoint], before state: inout SeriesState, _ known: [AlarmLimit], _ now: Moment)
+        -> SeriesState.Watched
+    {
+        guard !known.isEmpty, let last = points.last else { return SeriesState.Watched() }
+        let firstSeen = step > .epoch ? state.vigil?.rechecks.first?.firstSeen : nil
+        let hasFollowed = state.vigil?.hasStepped == true || firstSeen ?? .distantFuture <= points[0].time
+        guard !hasFollowed || points.contains(where: { $0.result == .unscored }) else { return SeriesState.Watched() }
+        let time = state.time ?? last.time
+        let span = Recheck(from: .distantPast, limits: LimitWatch(), through: .distantFuture, firstSeen: time)
+        let replay = state.replay(points, of: span, markAt: nil, in: series, known)
+        let held = state.fault(
+            holding: last.value, from: last.time, until: .distantFuture, in: series, replay.last, known)
+        let lasting = state.limits.runOut(continuing: replay.last, known, begunBy: firstSeen ?? step, at: time)
+        let over = (replay.faults + [held].compactMap(\.self)).filter { fault in
+            !lasting.contains { $0.limit == fault.finding.limitID && $0.since == fault.limitSince }
+        }
+        return SeriesState.Watched(
+            faults: over.enumerated().map { dated($1, number: $0) }, due: lasting.isEmpty ? nil : now)
+    }
+
+    /// The step is the earliest time at which such a fault can really have begun.
+    private func dated(_ fault: AnomalyEpisode, number: Int) -> AnomalyEpisode {
+        guard step > .epoch else { return fault }
+        let verdict = Verdict(result: .anomaly, score: fault.score, model: fault.model, isLate: false).with(
+            fault.finding)
+        var dated = AnomalyEpisode(
+            in: series, fault.value, at: step.advanced(byMicroseconds: Int64(number) + 1), verdict)
+        dated.limitSince = dated.start
+        return dated
+    }
+}

@@ -1,0 +1,52 @@
+package import Telemetry
+
+/// A new reading that lies so far back in the store that no search finds it. It got its time from a node's clock after that
+/// had gone back, or it is over a day old, was not sent as history, and reached no owner.
+package struct BackdatedReading: Hashable, Sendable {
+    package let reading: Reading
+    /// The time from which the clock went back; `epoch` if it has not.
+    package let step: Instant
+    /// Whether an owner took it as the newest of its series.
+    package let wasFollowed: Bool
+
+    package init(_ reading: Reading, step: Instant, wasFollowed: Bool) {
+        (self.reading, self.step, self.wasFollowed) = (reading, step, wasFollowed)
+    }
+}
+
+/// Finds the backdated readings of a log, whose order is true whatever the clock does (docs/develop/decisions/0073).
+package struct LogClock: Hashable, Sendable {
+    /// After this many backdated readings the earlier time counts as the right one.
+    package static let backdatedMax: Int64 = 100_000
+
+    /// The latest time of receipt.
+    package private(set) var reached: Instant
+    package private(set) var backdatedCount: Int64
+
+    package init(reached: Instant = .epoch, backdatedCount: Int64 = 0) {
+        (self.reached, self.backdatedCount) = (reached, backdatedCount)
+    }
+
+    /// Takes the log's next batch.
+    package mutating func take(_ batch: ScoredBatch) -> [BackdatedReading] {
+        let (readings, receipt) = (batch.readings, batch.readings.receivedAt)
+        // A move between stores has no time of receipt.
+        guard receipt < .distantFuture else { return [] }
+        if receipt >= reached || backdatedCount >= Self.backdatedMax { self = LogClock(reached: receipt) }
+        let isBehind = reached.microseconds(since: receipt) > ReadingAge.lateMin
+        guard isBehind || batch.verdicts.results.contains(.unscored) else { return [] }
+        let found = (0..<readings.count).compactMap { index -> BackdatedReading? in
+            let (time, isUnscored) = (readings.times[index], batch.verdicts.results[index] == .unscored)
+            if isBehind, ReadingAge(time: time, heard: receipt).isOfItsReceipt {
+                return BackdatedReading(
+                    readings[index], step: reached, wasFollowed: !isUnscored && !batch.verdicts[index].isLate)
+            }
+            guard isUnscored, receipt.microseconds(since: time) > ReadingBatch.bufferedAgeMax,
+                !readings.isHistory(index)
+            else { return nil }
+            return BackdatedReading(readings[index], step: .epoch, wasFollowed: false)
+        }
+        backdatedCount += Int64(found.count)
+        return found
+    }
+}

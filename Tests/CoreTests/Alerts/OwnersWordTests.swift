@@ -1,0 +1,45 @@
+import Alerting
+import Core
+import Detection
+import Ports
+import Telemetry
+import Testing
+
+/// The live feed is silent, and only polls tell the sender how a broken limit goes on.
+struct OwnersWordTests {
+    private func warmSite() -> SiteBench {
+        var site = SiteBench(AlarmLimit(id: "l", metric: Metric(unchecked: "t"), low: nil, high: 8, patience: 0))
+        site.sender.core.valueLimits = site.owner.models.limits
+        site.hear(12)
+        return site
+    }
+
+    /// - Returns: Whether an end is sent within five minutes.
+    private func ends(_ site: inout SiteBench, storeShowsEnd: Bool, ownerAnswers: Bool = true) throws -> Bool {
+        let (alert, owner) = (try #require(site.alarm?.alert), site.owner)
+        return (0..<30).contains { _ in
+            site.sender.wait(10)
+            site.sender.answerLook { look in
+                look.episodes = [alert.episode.with(end: storeShowsEnd ? owner.time() : nil)]
+                look.conditions =
+                    ownerAnswers
+                    ? SeriesConditions(of: look.questioned, at: owner.time()) { _ in owner.slot }
+                    : SeriesConditions(isWhole: false)
+            }
+            return site.sender.deliverAll().contains { $0.hasSuffix("/end") }
+        }
+    }
+
+    @Test(arguments: [true, false]) func theStoreAloneEndsNoAlarm(ownerAnswers: Bool) throws {
+        var site = warmSite()
+        #expect(try !ends(&site, storeShowsEnd: true, ownerAnswers: ownerAnswers))
+    }
+
+    @Test(arguments: [true, false], [0, 86_400] as [Int64]) func theOwnerEndsIt(storeShowsEnd: Bool, step: Int64) throws
+    {
+        var site = warmSite()
+        site.owner.offset -= step
+        site.owner.hear(4)
+        #expect(try ends(&site, storeShowsEnd: storeShowsEnd))
+    }
+}

@@ -1,0 +1,57 @@
+import Core
+import Detection
+import Ports
+import Telemetry
+
+/// A node in its scoring role. One slot holds all devices.
+struct OracleOwner {
+    var slot = SlotCore(slot: Slot(0))
+    var limits = LimitIndex()
+    /// What waits for the store.
+    var faults: [AnomalyEpisode] = []
+    var silences: [Silence] = []
+    var silenceEnds: [SilenceEnd] = []
+    var quiet: [Series: Instant] = [:]
+    /// The series that the live feed has reported as silent.
+    var silent: Set<Series> = []
+
+    /// Mirrors the driver `MissedSearch`.
+    /// - Returns: The silences that ended.
+    mutating func search(
+        _ store: inout OracleStore, _ models: inout ModelRegistry, isRound: Bool, now: Moment, at wall: Instant
+    ) -> [SilenceEnd] {
+        var ended: [SilenceEnd] = []
+        for run in store.backdated.isEmpty ? [] : BackdatedRun.runs(of: store.backdated) {
+            let later = run.searchAfter(in: slot, at: wall).map {
+                store.history(of: run.series, from: $0.advanced(byMicroseconds: 1))
+            }
+            guard let own = run.place(before: later ?? [], in: &slot, &models, now: now, at: wall) else { continue }
+            let done = Set(run.settled(in: slot, models))
+            store.backdated.removeAll { done.contains($0.reading) }
+            ended += own
+        }
+        readSpans(in: &store, models)
+        for (series, seen) in isRound ? store.firstSeen.sorted(by: { $0.key < $1.key }) : []
+        where slot.series?[series] == nil {
+            let stray = ListedSeries(id: 0, series, readingsCount: 0, firstSeen: seen, lastHeard: seen)
+            let points = store.history(of: series, from: .epoch)
+            ended +=
+                RollCall.adopt(stray, saved: store.latest[series], points, into: &slot, &models, now: now, at: wall)
+                ?? []
+        }
+        return ended
+    }
+
+    func conditions(of series: [Series], at wall: Instant) -> SeriesConditions {
+        SeriesConditions(of: series, at: wall) { _ in slot }
+    }
+
+    private mutating func readSpans(in store: inout OracleStore, _ models: ModelRegistry) {
+        guard !store.unscored.isEmpty, RollCall.states(of: slot) != nil else { return }
+        for (series, span) in exchange(&store.unscored, with: [:]).sorted(by: { $0.key < $1.key }) {
+            guard let times = OvertakenReadings.times(within: span, of: series, in: slot, models) else { continue }
+            let points = store.history(of: series, from: times.lowerBound).filter { times.contains($0.time) }
+            OvertakenReadings.take(points, of: series, into: &slot, models)
+        }
+    }
+}
