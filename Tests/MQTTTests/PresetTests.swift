@@ -134,6 +134,7 @@ struct PresetTests {
         ("tele/a/LWT", "Offline", false), ("a/status", "offline", false), ("a/online", "false", false),
         ("zigbee2mqtt/a/availability", #"{"state":"offline"}"#, false), ("plant/a/availability", "online", true),
         ("a/tele/LWT", "Offline", false), ("shellies/a/online", "false", false),
+        ("starling/a/availability", "offline", false),
     ])
     func availabilityNamesItsDevice(topic: String, payload: String, isOnline: Bool) throws {
         var interpreter = try Interpreter("plant/{device}/{type}")

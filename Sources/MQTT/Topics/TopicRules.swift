@@ -103,6 +103,9 @@ struct ProblemTopics {
     var attributes: String { "starling/\(id)/attributes" }
 
     static func isOwn(_ topic: [Substring]) -> Bool {
-        topic.count == 3 && topic[0] == "starling" && ["problem", "attributes", "availability"].contains(topic[2])
+        guard topic.count == 3, topic[0] == "starling" else { return false }
+        // A device of the preset `starling` has its availability beside that of the flock.
+        return topic[2] == "availability"
+            ? topic[1].starts(with: "starling_") : ["problem", "attributes"].contains(topic[2])
     }
 }
