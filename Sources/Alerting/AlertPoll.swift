@@ -118,6 +118,9 @@ package struct AlertPoll: Hashable, Sendable {
         return open.sorted { $0.id < $1.id }.prefix(Request.unknownMax).map { Followed($0) }
     }
 
+    /// Whether to read the undated messages too, known once `told` is read.
+    package var needsUndated: Bool { request.isFirst || told.contains { $0.state == .pending && $0.isUndated } }
+
     /// The series with a broken limit or a silence.
     package var questioned: [Series] {
         let all = episodes + faults + followed.values.joined() + alerts.map(\.episode).filter { $0.end == nil }

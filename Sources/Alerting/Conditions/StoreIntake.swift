@@ -40,7 +40,7 @@ struct StoreIntake {
     ) {
         guard episode.ending == nil, !word.awaits(episode) else { return }
         let line = AlertLine(episode)
-        if word.isBygone(episode, beside: book.lines[line]) { return }
+        if word.isBygone(episode, in: book) { return }
         var episode = word.lasts(episode) ? episode.with(end: nil) : episode
         // Readings from before the clock went back end no present fault, and repeat none before their time.
         if episode.isWatchedFault || book.lines[line].contains(where: \.episode.isWatchedFault) {

@@ -203,7 +203,7 @@ extension SlotCore.Open {
                 if let end = known.silenceEnd(of: row.series, meeting: stored) { ended.append(end) }
                 guard isLaterTaken, known.age.map({ row.age.isNewer(than: $0) }) ?? true else {
                     // The series was heard here after the clock had gone behind its stored reading.
-                    if !isLaterTaken, !known.isAwaited,
+                    if !isLaterTaken, !known.isAwaited, !known.isSilenceNoticed, known.vigil?.silence == nil,
                         row.lastHeard.microseconds(since: known.lastHeard) > ReadingAge.lateMin
                     {
                         ended.append(SilenceEnd(series: row.series, start: row.time, end: row.time))

@@ -35,7 +35,7 @@ extension AlertPoll {
             // Deliveries that are expired or for other targets must not use up the row limit.
             deliveries = try await reader.pendingDeliveries(
                 to: targets, after: now.advanced(byMicroseconds: -givenUpAfter), limit: rows)
-            if request.isFirst {
+            if needsUndated {
                 deliveries += try await reader.pendingDeliveries(to: targets, after: .distantPast, limit: rows).filter(
                     \.isUndated)
             }

@@ -47,11 +47,10 @@ package struct OracleEndsJudge {
                 episode.isSilenceOfSeries ? $0.series == episode.series : $0.series.device == episode.series.device
             }
             lasts = !heard.contains { probe in
-                // A contact has no pace, so any later reading ends its silence, even one that the sender learns of late.
-                let last = probe.samples.last { probe.interval == 0 && world.stamp(of: $0.at, probe) == alert.through }
-                return probe.samples.contains {
-                    $0.arrival <= world.age && ($0.arrival >= since || $0.arrival > last?.arrival ?? .max)
-                }
+                // The sender may learn late of a later reading. That ends the silence unless the next one is overdue.
+                let last = probe.samples.last { world.stamp(of: $0.at, probe) == alert.through }?.arrival ?? .max - 1
+                let fresh = max(last + 1, probe.interval == 0 ? 0 : world.age - 3 * probe.interval)
+                return probe.samples.contains { min(since, fresh) <= $0.arrival && $0.arrival <= world.age }
             }
         }
         if lasts { findings.append("a lasting fault has recovered: at \(world.age) s, \(world.words(episode))") }

@@ -28,6 +28,16 @@ struct OraclePlant {
         var samples: [Sample] = []
         /// The limits that the operator means for this series, however they are spelled.
         var limits: [AlarmLimit] = []
+
+        /// Whether the series has come to this unusual level from another, and had not left it before `time`.
+        func hasLeapt(to value: Double, by now: Int, holdingAt time: Int) -> Bool {
+            let past = samples.filter { $0.arrival <= now }
+            guard let last = past.lastIndex(where: { $0.value.rounded(.down) == value.rounded(.down) }),
+                value.rounded(.down) != OraclePlant.usual
+            else { return false }
+            return past[..<last].contains { $0.value.rounded(.down) != value.rounded(.down) }
+                && past.dropFirst(last + 1).first?.arrival ?? now >= time
+        }
     }
 
     /// A value far beyond all others.

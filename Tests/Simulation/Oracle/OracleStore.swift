@@ -181,7 +181,7 @@ struct OracleStore {
         look.told = deliveries.filter { ids.contains($0.key.alert) }
         let oldest = now.advanced(byMicroseconds: -settings.limits.givenUpAfter)
         look.deliveries = deliveries.filter { one in
-            one.state == .pending && (one.created > oldest || (request.isFirst && one.isUndated))
+            one.state == .pending && (one.created > oldest || (one.isUndated && look.needsUndated))
                 && settings.targets.contains { $0.id == one.key.target }
         }
         var query = AnomalyQuery(from: request.from, to: request.to, limit: .max)

@@ -102,11 +102,9 @@ extension OracleWorld {
             let isBroken = breaches.contains { $0.overAt > settled && (episode.value < 0) == ($0.kind == .below) }
             // A swing ends the alarm once the other side's `for` has run out.
             let isSwinging = breaches.contains { $0.overAt > settled && $0.span.lowerBound + $0.patience > settled }
-            // Without its limit, a vat's warmth can become usual. The detector then rightly reports that it has cooled.
-            let hasCooled =
-                index == extras.removal?.probe && !episode.isWatchedFault && episode.value < 8 && !breaches.isEmpty
-                && notes.turnedAt[alarm.id]?.at ?? 0 > extras.removal?.at ?? .max
-            expect(isBroken || isSwinging || hasCooled, "an alarm is active without a fault", words(episode))
+            // Even without a model, the detector may report a change of level that no limit covers.
+            let hasLeapt = !episode.isWatchedFault && probe.hasLeapt(to: episode.value, by: age, holdingAt: settled)
+            expect(isBroken || isSwinging || hasLeapt, "an alarm is active without a fault", words(episode))
         }
     }
 
