@@ -19,7 +19,7 @@ package enum OracleFault: String, CaseIterable, Sendable {
     case patternsIgnored
     /// An owner that starts without the store has no limits until the store answers.
     case noLocalLimits
-    /// Readings without a timestamp are late after the clock went back.
+    /// Readings without a timestamp are late after the clock went back, and no log notes them.
     case clockNotFollowed
     /// The old readings of an agent's backlog are history, and no limit applies to them.
     case backlogAsHistory

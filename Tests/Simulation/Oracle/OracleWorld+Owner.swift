@@ -124,6 +124,7 @@ extension OracleWorld {
         let newest = age - (weather.has(.storeLags, at: age) ? OracleWeather.lag : 0)
         let due = unstored.prefix { $0.at <= newest }
         for (batch, _) in due { store.commit(batch, at: wall) }
+        if fault == .clockNotFollowed { store.backdated = [] }
         unstored.removeFirst(due.count)
     }
 
