@@ -53,5 +53,14 @@ struct Conversations: Hashable, Sendable {
         }
     }
 
+    /// Another sender may have finished a message, and the store may have dropped it since. It would block all later ones.
+    mutating func forgetPending(allBut kept: Set<AlertDelivery.Key>) {
+        for alert in unsettled {
+            all[alert] = self[alert].mapValues {
+                Conversation($0.messages.filter { $0.state != .pending || kept.contains($0.key) })
+            }
+        }
+    }
+
     mutating func forget(where isGone: (AlertID) -> Bool) { all = all.filter { !isGone($0.key) } }
 }

@@ -48,6 +48,7 @@ struct Outbox: Hashable, Sendable {
 
     mutating func send(since time: Instant?) {
         sendingSince = time
+        if time != nil { conversations.forgetPending(allBut: Set(pending.keys)) }
         for index in lanes.indices { lanes.values[index].failingSince = nil }
         leaveStoredToSuccessor()
     }

@@ -26,6 +26,8 @@ import Testing
 
     @Test func aRemovedReceiverKeepsNoFaultFromTheOthers() { expectNoFinding(in: OracleWorld(seed: 938_492)) }
 
+    @Test func aSenderThatIsBackWaitsForNoFinishedMessage() { expectNoFinding(in: OracleWorld(seed: 1_010_735)) }
+
     @Test func aNewSenderTellsNoFormerPeakAsWorse() { expectNoFinding(in: OracleWorld(seed: 937_676)) }
 
     /// The store has a normal verdict on a value beyond its limit, or a silence returns and lasts longer than before.
