@@ -157,13 +157,13 @@ private enum AlarmTable {
     static func row(_ row: some SQLRow) -> Alarm? {
         guard let alert = AlertTable.row(row) else { return nil }
         var alarm = Alarm(
-            alert, shelved: remark(row, at: 28, by: 33), shelvedUntil: row.timeIfAny(29), rev: row.int64(30))
-        if let by = row.textIfAny(24), let at = row.timeIfAny(25), !row.isNull(27),
-            let priority: AlarmPriority = row.enumeration(27)
+            alert, shelved: remark(row, at: 29, by: 34), shelvedUntil: row.timeIfAny(30), rev: row.int64(31))
+        if let by = row.textIfAny(25), let at = row.timeIfAny(26), !row.isNull(28),
+            let priority: AlarmPriority = row.enumeration(28)
         {
             alarm.acknowledgement = Alarm.Acknowledgement(
-                by: by, at: at, note: row.text(26), priority: priority, value: row.double(31),
-                acceptedThrough: row.timeIfAny(32))
+                by: by, at: at, note: row.text(27), priority: priority, value: row.double(32),
+                acceptedThrough: row.timeIfAny(33))
         }
         return alarm
     }

@@ -70,4 +70,12 @@ extension SQLDialect {
     package func addition(ofTime column: String, to table: String) -> (table: String, column: String, script: String) {
         (table, column, "ALTER TABLE \(table) ADD COLUMN \(column) \(timeType);")
     }
+
+    package var endColumns: (table: String, column: String, script: String) {
+        let script = """
+            ALTER TABLE alerts ADD COLUMN corrections bigint NOT NULL DEFAULT 0;
+            ALTER TABLE faults ADD COLUMN proven_end \(timeType);
+            """
+        return ("faults", "proven_end", script)
+    }
 }

@@ -48,7 +48,7 @@ extension SQLStore {
 package enum AlertTable {
     package static let columns = """
         id, kind, cause, device, metric, start, through, peak, ended, score, value, reason, model, model_version, devices,
-        fate, times, priority, limit_since, ending, news_start, news_heard, finding, deferred_start
+        fate, times, priority, limit_since, ending, news_start, news_heard, finding, deferred_start, corrections
         """
 
     /// Incidents and system alarms have the device `*`, which a real device may be called too.
@@ -62,6 +62,17 @@ package enum AlertTable {
             THEN excluded.\(column) ELSE alerts.\(column) END
         """
     }.joined(separator: ", ")
+
+    /// The assignments of an upsert that join the ends (`Alert.joined`).
+    package static let end = """
+        ended = CASE
+            WHEN excluded.through > alerts.through THEN excluded.ended
+            WHEN excluded.through < alerts.through OR excluded.ended IS NULL THEN alerts.ended
+            WHEN (excluded.corrections, excluded.ended) > (alerts.corrections, alerts.ended) THEN excluded.ended
+            ELSE coalesce(alerts.ended, excluded.ended) END,
+        corrections = CASE WHEN excluded.corrections > alerts.corrections
+            THEN excluded.corrections ELSE alerts.corrections END
+        """
 
     /// The assignment of an upsert that follows `Alert.limitSince(joining:)`.
     package static let limitSince = """
@@ -136,7 +147,7 @@ package enum AlertTable {
             episode, cause: cause, through: row.time(6), devices: Int(clamping: row.int64(14)), fate: fate,
             times: Int(clamping: row.int64(16)), priority: priority)
         alert.news = row.timeIfAny(20).map { Alert.News(start: $0, heard: row.time(21)) }
-        alert.deferred = row.timeIfAny(23)
+        (alert.deferred, alert.corrections) = (row.timeIfAny(23), Int(clamping: row.int64(24)))
         return alert
     }
 }

@@ -8,7 +8,7 @@ extension SQLStore {
     package func note(faults: [AnomalyEpisode]) async throws(StoreError) {
         let sql = """
             INSERT INTO faults (\(FaultTable.columns))
-            SELECT $1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16
+            SELECT $1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17
             WHERE NOT EXISTS (SELECT 1 FROM tombstones WHERE device = $3 AND time >= $5)
             ON CONFLICT (id) DO UPDATE SET limit_since = excluded.limit_since, score = excluded.score,
                 value = excluded.value, reason = excluded.reason, model = excluded.model,
@@ -24,8 +24,12 @@ extension SQLStore {
                         .text(one.series.metric.text), .time(one.start), .time(one.peak), .time(one.limitSince),
                         .double(one.score), .double(one.value), .text(one.reason), .text(one.model.name),
                         .int64(Int64(one.model.version)), .int64(Int64(one.ending?.rawValue ?? 0)),
-                        .int64(one.isFurther ? 1 : 0), .bytes(one.fields), .time(one.otherSince),
+                        .int64(one.isFurther ? 1 : 0), .bytes(one.fields), .time(one.otherSince), .time(one.provenEnd),
                     ])
+                guard let end = one.provenEnd else { continue }
+                try connection.run(
+                    "UPDATE faults SET proven_end = $2, taken = 0 WHERE id = $1 AND coalesce(proven_end > $2, true)",
+                    [.text(one.id.text), .time(end)])
             }
         }
     }
@@ -56,8 +60,8 @@ extension SQLStore {
         try await write("marking faults") { connection in
             for one in faults.sorted(by: { $0.id < $1.id }) {
                 try connection.run(
-                    "UPDATE faults SET taken = 1 WHERE id = $1 AND score <= $2",
-                    [.text(one.id.text), .double(one.score)])
+                    "UPDATE faults SET taken = 1 WHERE id = $1 AND score <= $2 AND (proven_end IS NULL OR proven_end = $3)",
+                    [.text(one.id.text), .double(one.score), .time(one.provenEnd)])
             }
             try connection.run(
                 """
@@ -72,7 +76,7 @@ extension SQLStore {
 package enum FaultTable {
     static let columns = """
         id, kind, device, metric, start, peak, limit_since, score, value, reason, model, model_version, ending, further,
-        finding, other_since
+        finding, other_since, proven_end
         """
 
     /// Any reading ends a silence. A broken limit ends with one that was scored and is no anomaly.
@@ -102,9 +106,10 @@ package enum FaultTable {
         guard let kind = AnomalyEpisode.Kind(rawValue: row.text(1)) else { return nil }
         var fault = AnomalyEpisode(
             id: AlertID(row.text(0)), kind: kind, series: row.series(2, 3), start: row.time(4), peak: row.time(5),
-            end: row.timeIfAny(16), score: row.double(7), value: row.double(8), reason: row.text(9),
+            end: row.timeIfAny(16) ?? row.timeIfAny(17), score: row.double(7), value: row.double(8),
+            reason: row.text(9),
             model: row.model(10, 11), fields: row.bytes(14))
-        (fault.limitSince, fault.otherSince) = (row.timeIfAny(6), row.timeIfAny(15))
+        (fault.limitSince, fault.otherSince, fault.provenEnd) = (row.timeIfAny(6), row.timeIfAny(15), row.timeIfAny(16))
         (fault.ending, fault.isFurther) = (AlertTable.ending(row, 12), row.int64(13) != 0)
         return fault
     }

@@ -17,9 +17,10 @@ struct FaultFileTests {
         var fault = AnomalyEpisode(
             id: "a", kind: .anomaly, series: series, start: start, peak: start, end: nil, score: 1, value: 9,
             finding: limit.finding(9), model: limit.model)
-        (fault.isFurther, fault.otherSince) = (true, .epoch)
+        (fault.isFurther, fault.otherSince, fault.provenEnd) = (true, .epoch, .distantFuture)
         await copy.keep(faults: [fault])
         #expect(await copy.readFaults().map { $0.isFurther && $0.otherSince == .epoch } == [true])
+        #expect(await copy.readFaults().map(\.provenEnd) == [.distantFuture])
         let released = try LocalCopy.read(folder.path + "/faults", FaultList.init(decoding:))
         #expect(released?.faults.map { $0.isTurn || $0.otherSince != nil } == [false])
     }

@@ -112,7 +112,7 @@ private struct Copies {
 
     @Test func theFindingTheEndingTheNewsAndTheMembersTravel() throws {
         var (all, alert) = (Copies(), Copies.alert(0, end: 5))
-        (alert.episode.ending, alert.deferred) = (.learned, alert.through)
+        (alert.episode.ending, alert.deferred, alert.corrections) = (.learned, alert.through, 2)
         alert.news = Alert.News(start: Copies.time(2), heard: Copies.time(3))
         alert.members = [
             DeviceID(unchecked: "a"): IncidentMember(start: Copies.time(1), end: Copies.time(2), ending: .unwatched)

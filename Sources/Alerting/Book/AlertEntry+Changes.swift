@@ -163,6 +163,20 @@ extension AlertEntry {
         }
     }
 
+    /// Takes the end that an owner has found among late or unscored readings.
+    /// - Returns: Whether it is another end for the last breach of this alarm.
+    mutating func correctEnd(by fault: AnomalyEpisode, among line: [AlertEntry]) -> Bool {
+        guard let end = fault.provenEnd, let old = episode.end, end != old, episode.ending == nil,
+            episode.isWatchedFault,
+            isSame(fault), max(alert.through, episode.peak, episode.limitSince ?? .distantPast) < end,
+            // A limit that was changed since says nothing about the past.
+            fault.finding.limitID != episode.finding.limitID || fault.finding.bound == episode.finding.bound,
+            !line.contains(where: { old <= $0.episode.start && $0.episode.start < end })
+        else { return false }
+        (episode.end, alert.corrections) = (end, min(alert.corrections, .max - 1) + 1)
+        return true
+    }
+
     /// Joins the entry with its stored row, which another sender may have written.
     mutating func take(stored row: Alert, _ step: inout Step) {
         if fate == .held { fate = row.fate.entryFate }

@@ -127,6 +127,14 @@ struct StoreIntake {
             }
             if !alarms.isEmpty, isWritten { step.changes.append(.taken(fault)) }
         }
+        // Of several ends of one breach, the earliest rests on the most readings.
+        for fault in look.faults.filter({ $0.provenEnd != nil }).sorted(by: { $1.end ?? .epoch < $0.end ?? .epoch }) {
+            let line = book.lines[AlertLine(fault)]
+            for (index, var entry) in line.enumerated() {
+                guard entry.correctEnd(by: fault, among: line) else { continue }
+                book.keep(entry, at: index, &step)
+            }
+        }
     }
 
     /// An alarm that ended while the clock was ahead only seems to cover the faults since.

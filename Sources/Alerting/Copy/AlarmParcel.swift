@@ -48,6 +48,7 @@ extension Alert: Packed {
             out.put(counts: Int(member.ending?.rawValue ?? .max))
         }
         out.put(deferred)
+        out.put(counts: corrections)
     }
 
     fileprivate init(_ from: inout ByteReader) throws(FormatError) {
@@ -66,6 +67,7 @@ extension Alert: Packed {
             members[device] = try IncidentMember(start: need(from.time()), end: from.time(), ending: from.choice())
         }
         if !from.isAtEnd { deferred = try from.time() }
+        if !from.isAtEnd { corrections = try from.amount() }
     }
 }
 

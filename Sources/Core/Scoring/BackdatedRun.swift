@@ -38,10 +38,10 @@ package struct BackdatedRun: Sendable {
         var state = open.series[series] ?? SeriesState()
         guard let time = state.time else {
             // `RollCall` gives the series a state, unless it was deleted.
-            if slot.tombstones[series.device] == nil { slot.faults.take(check(points, before: &state, known, now)) }
+            if slot.tombstones[series.device] == nil { slot.faults.take(check(points, before: &state, models, now)) }
             return []
         }
-        let isBehind = time < state.vigil?.timeBeforeStep ?? time
+        let isBehind = state.isBehindStep
         let isFromBefore =
             time.microseconds(since: wall) > ReadingAge.lateMin || (!isBehind && time <= step && step < wall)
         var new = points.filter { $0.time > time }
@@ -56,7 +56,7 @@ package struct BackdatedRun: Sendable {
                 slot.faults.take(SeriesState.Watched(faults: [held]))
             }
         } else if time > step {
-            slot.faults.take(check(points.filter { $0.time <= time }, before: &state, known, now))
+            slot.faults.take(check(points.filter { $0.time <= time }, before: &state, models, now))
             state.keepVigil { shorten(&$0.rechecks, from: last.time) }
         }
         open.series[series] = state
@@ -94,20 +94,22 @@ package struct BackdatedRun: Sendable {
     }
 
     /// Checks readings that the state has overtaken. Nothing tells how long the last has held, so its `for` counts as run out.
-    private func check(_ points: [HistoryPoint], before state: inout SeriesState, _ known: [AlarmLimit], _ now: Moment)
+    private func check(
+        _ points: [HistoryPoint], before state: inout SeriesState, _ models: ModelRegistry, _ now: Moment
+    )
         -> SeriesState.Watched
     {
+        let known = models.limits.limits(of: series)
         guard !known.isEmpty, let last = points.last else { return SeriesState.Watched() }
         let firstSeen = step > .epoch ? state.vigil?.rechecks.first?.firstSeen : nil
         let hasFollowed = state.vigil?.hasStepped == true || firstSeen ?? .distantFuture <= points[0].time
         guard !hasFollowed || points.contains(where: { $0.result == .unscored }) else { return SeriesState.Watched() }
         let time = state.time ?? last.time
         let span = Recheck(from: .distantPast, limits: LimitWatch(), through: .distantFuture, firstSeen: time)
-        let replay = state.replay(points, of: span, markAt: nil, in: series, known)
-        let held = state.fault(
-            holding: last.value, from: last.time, until: .distantFuture, in: series, replay.last, known)
+        var replay = Replay(points, in: span, markAt: nil, of: series, state, models)
+        replay.hold(until: .distantFuture)
         let lasting = state.limits.runOut(continuing: replay.last, known, begunBy: firstSeen ?? step, at: time)
-        let over = (replay.faults + [held].compactMap(\.self)).filter { fault in
+        let over = replay.faults.filter { fault in
             !lasting.contains { $0.limit == fault.finding.limitID && $0.since == fault.limitSince }
         }
         return SeriesState.Watched(

@@ -95,6 +95,8 @@ extension LimitWatch {
     /// The earliest start of a breach whose `for` still runs.
     var waitingSince: Instant? { breaches.lazy.filter { !$0.isTold }.map(\.since).min() }
 
+    func continues(_ earlier: LimitWatch) -> Bool { runs.contains(where: earlier.runs.contains) }
+
     func begun(by time: Instant) -> LimitWatch { LimitWatch(breaches: breaches.filter { $0.since <= time }) }
 
     /// Takes the start of each breach that also lasts in `other`, if that is earlier.

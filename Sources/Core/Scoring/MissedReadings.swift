@@ -21,9 +21,6 @@ struct MissedReadings {
     /// The latest time of a reading that the state has seen.
     private var newestTime: Instant { max(state.time ?? .distantPast, state.vigil?.timeBeforeStep ?? .distantPast) }
 
-    /// Whether the state's newest reading came after the clock went back.
-    private var isBehindStep: Bool { state.time.map { $0 < newestTime } == true }
-
     /// The stored readings that came after the state's newest, in the order in which they came.
     func among(_ points: [HistoryPoint], _ known: [AlarmLimit], _ now: Moment) -> [HistoryPoint] {
         let (later, isAwaited) = (points.filter { $0.time > newestTime }, state.isAwaited)
@@ -33,9 +30,9 @@ struct MissedReadings {
         let scoredUntil = isAwaited ? wall.advanced(byMicroseconds: Alert.aheadMax - takenAgo) : .distantPast
         guard state.isBeforeStep(at: wall) else {
             // A clock that is right again shows when this owner really heard the series last.
-            let heard = isBehindStep && !isAwaited ? wall.advanced(byMicroseconds: -takenAgo) : .distantPast
+            let heard = state.isBehindStep && !isAwaited ? wall.advanced(byMicroseconds: -takenAgo) : .distantPast
             // Only a node whose clock was ahead gives a time far in the future. A state from after that is behind its step.
-            let mayLackFuture = !isBehindStep && state.age?.isOfItsReceipt == true
+            let mayLackFuture = !state.isBehindStep && state.age?.isOfItsReceipt == true
             return later.filter {
                 $0.time.microseconds(since: wall) > Alert.aheadMax
                     ? mayLackFuture && (isAwaited || $0.result == .unscored)

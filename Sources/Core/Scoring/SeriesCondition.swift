@@ -31,7 +31,7 @@ package struct SeriesCondition: Hashable, Sendable {
         row.verdict.isLate = row.verdict.isLate || state.isAwaited
         self.init(LiveReading(device: name.device, metric: row))
         breachedSince = state.verdict.isLate ? nil : state.limits.runs.map(\.since).min()
-        (self.device, isBehind) = (device, time < state.vigil?.timeBeforeStep ?? time)
+        (self.device, isBehind) = (device, state.isBehindStep)
         let isOverdue = wall.microseconds(since: state.lastHeard).magnitude > state.silentAfter
         series =
             state.vigil?.silence != nil || (state.isAwaited && isOverdue)

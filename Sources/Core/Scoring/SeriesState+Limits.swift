@@ -9,19 +9,13 @@ struct Vigil: Hashable, Sendable {
         let moment: Moment
     }
 
-    /// A run of late readings, which is checked apart from the present ones.
-    struct Late: Hashable, Sendable {
-        var limits = LimitWatch()
-        var time: Instant
-        var value: Double
-        var moment: Moment
-    }
-
     /// How long the newest value had held when it arrived, in microseconds.
     var heldFor: Int64 = 0
     /// The series' own silence, once that is reported.
     @IndirectOptional var silence: Finding?
-    var late: Late?
+    var late: LateRun?
+    /// The earliest time of the late readings that have broken a limit since the last good one.
+    var lateSince: Instant?
     /// Whether the last late reading was a sensor's error.
     var wasLateError = false
     /// The first late reading that may come from a node whose clock is behind.
@@ -45,7 +39,9 @@ struct Vigil: Hashable, Sendable {
     var rechecks: [Recheck] = []
 
     /// Drops what was noted about the reading before.
-    fileprivate mutating func take(_ reading: SeriesState.Arrival, after time: Instant?) {
+    fileprivate mutating func take(_ reading: SeriesState.Arrival, after time: Instant?, _ now: Moment) {
+        if late?.isOver(at: now) == true { late = nil }
+        if reading.time.microseconds(since: lateSince ?? reading.time) > ReadingBatch.bufferedAgeMax { lateSince = nil }
         (heldFor, silence, behind, missedBehind, isTied, isFound) = (0, nil, nil, nil, false, false)
         arrivedAt = timeBeforeStep == nil ? nil : reading.arrivedAt
         let latest = max(time ?? .distantPast, fastThrough ?? .distantPast)
@@ -87,6 +83,9 @@ extension SeriesState {
         vigil = next == Vigil() ? nil : next
     }
 
+    /// Whether the newest reading came after a clock went back, so that older ones seem to follow it.
+    var isBehindStep: Bool { time.map { $0 < vigil?.timeBeforeStep ?? $0 } == true }
+
     var usual: (mean: Double, width: Double) { (detector.usualMean, detector.usualWidth) }
 
     func verdict(on value: Double, at time: Instant, breaking limit: AlarmLimit, isLate: Bool) -> Verdict {
@@ -126,7 +125,9 @@ extension SeriesState {
         _ reading: Arrival, after held: Double, of series: Series, _ index: LimitIndex, _ watched: inout Watched,
         _ now: Moment
     ) -> LimitWatch.Broken? {
-        if hasVigil || reading.time < time ?? reading.time { keepVigil { [time] in $0.take(reading, after: time) } }
+        if hasVigil || reading.time < time ?? reading.time {
+            keepVigil { [time] in $0.take(reading, after: time, now) }
+        }
         let known = index.limits(of: series)
         if !known.isEmpty { followTrend(reading, known) }
         if !known.isEmpty, !reading.isHistory { suspectGap(before: reading) }
@@ -186,29 +187,12 @@ extension SeriesState {
         guard !reading.isHistory || (age <= ReadingBatch.bufferedAgeMax && isLive(at: reading.receivedAt)),
             case let known = index.limits(of: series), !known.isEmpty
         else { return nil }
-        let last = vigil?.late.flatMap { now.microseconds(since: $0.moment) < SeriesPast.overAfter ? $0 : nil }
-        var watch = last?.limits ?? LimitWatch()
-        // The value of a regular series has held for its interval, even if the next reading came in time.
-        let until = reading.time.advanced(byMicroseconds: rhythm.isRegular ? rhythm.interval : 0)
-        let broken = watch.take(reading.value, at: reading.time, until: until, known, usual: usual)
-        let late =
-            watch.isBreached ? Vigil.Late(limits: watch, time: reading.time, value: reading.value, moment: now) : nil
-        keepVigil { $0.late = late }
-        if late != nil { suspect(lateAt: reading.time, known) }
-        guard let broken else {
-            if let last, last.time < reading.time,
-                let fault = fault(
-                    holding: last.value, from: last.time, until: reading.time, in: series, last.limits, known)
-            {
-                watched.faults.append(fault)
-            }
-            let endsBreach = late == nil && last?.time ?? .distantFuture < reading.time
-            return endsBreach ? Verdict(result: .normal, score: 0, model: known[0].model, isLate: true) : nil
-        }
-        let verdict = verdict(on: reading.value, at: reading.time, breaking: broken.limit, isLate: true)
-        if broken.isNew {
-            watched.faults.append(AnomalyEpisode(broken, in: series, reading.value, at: reading.time, verdict))
-        }
+        var run = vigil?.late.flatMap { $0.isOver(at: now) ? nil : $0 } ?? LateRun(at: now)
+        let late = Reading(series: series, time: reading.time, value: reading.value)
+        let verdict = run.take(late, in: self, known, &watched.faults, now)
+        let since = min(reading.time, vigil?.lateSince ?? reading.time)
+        keepVigil { ($0.late, $0.lateSince) = (run, run.isBreached ? since : nil) }
+        if run.isBreached || since < reading.time { suspect(lateAt: since, known) }
         return verdict
     }
 

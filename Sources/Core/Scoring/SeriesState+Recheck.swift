@@ -20,6 +20,8 @@ struct Recheck: Hashable, Sendable {
     /// The last times of readings that are known to have come since the clock went back.
     var gapEnds: [Instant] = []
     var ties = Ties()
+    /// The faults that have outlasted the page before.
+    var lasting: [AnomalyEpisode] = []
 
     private static let gapEndsMax = 64
 
@@ -27,7 +29,7 @@ struct Recheck: Hashable, Sendable {
 
     mutating func extend(through time: Instant, isBehindStep: Bool) {
         through = max(through, time)
-        if isBehindStep, gapEnds.last != time { note(sinceStep: [time]) }
+        if isBehindStep { note(sinceStep: [time]) }
     }
 
     mutating func note(sinceStep times: [Instant]) {
@@ -50,8 +52,7 @@ struct Recheck: Hashable, Sendable {
     }
 }
 
-/// Replays stored readings against the limits, so that a `for` also runs across what the owner has missed
-/// (docs/develop/decisions/0042).
+/// Keeps the spans that need a `Replay`.
 extension SeriesState {
     /// A shorter step between two readings hides none, because a node tries the owner for longer. In microseconds.
     private static let hidingStepMin: Int64 = 1_000_000
@@ -95,7 +96,7 @@ extension SeriesState {
         keepVigil { vigil in
             let open = vigil.rechecks.last?.isBeforeStep == false ? vigil.rechecks.popLast() : nil
             var span = open ?? Recheck(from: from, limits: limits, through: through, firstSeen: through)
-            if from < span.from { (span.from, span.limits) = (from, limits) }
+            if from < span.from { (span.from, span.limits, span.lasting) = (from, limits, []) }
             // A backlog may still be on its way to the store.
             if isMissed, through <= span.through { span.stored = nil }
             span.extend(through: through, isBehindStep: vigil.timeBeforeStep ?? through > through)
@@ -120,8 +121,7 @@ extension SeriesState {
     ///   - isCut: Whether the store has more.
     /// - Returns: The faults that are over and that no owner may have seen.
     mutating func recheck(
-        _ points: [HistoryPoint], isCut: Bool, in series: Series, _ known: [AlarmLimit], valid: ValidRange?,
-        _ now: Moment
+        _ points: [HistoryPoint], isCut: Bool, in series: Series, _ models: ModelRegistry, _ now: Moment
     ) -> [AnomalyEpisode] {
         guard var span = vigil?.rechecks.first, let time else { return [] }
         let seen = span.isBeforeStep ? points[...] : points.prefix { $0.time <= time }
@@ -129,15 +129,14 @@ extension SeriesState {
         let newest = seen.last?.time ?? span.from
         let waited = span.stored.map { now.microseconds(since: $0.moment) >= Self.settleFor } == true
         let settled = isCut ? newest : waited ? span.stored?.receivedAt : nil
-        var replay = replay(withoutPassingErrors(seen, valid), of: span, markAt: settled, in: series, known)
+        var replay = Replay(seen, in: span, markAt: settled, of: series, self, models)
+        let known = models.limits.limits(of: series)
         let hasMissed = span.missedThrough != nil || seen.contains { $0.result == .unscored }
         let before = limits
         if span.isBeforeStep, !isCut, let last = seen.last, last.time > time {
             // Nothing tells how long the last value before the step has held, so its `for` counts as run out.
             span.adopted.formUnion(limits.runOut(continuing: replay.last, known, begunBy: span.firstSeen, at: time))
-            let fault = fault(
-                holding: last.value, from: last.time, until: .distantFuture, in: series, replay.last, known)
-            replay.faults += fault.map { [$0] } ?? []
+            replay.hold(until: .distantFuture)
         } else if hasMissed, !span.isBeforeStep {
             span.adopted.formUnion(limits.adopt(from: replay.last, seenThrough: newest))
         }
@@ -158,84 +157,56 @@ extension SeriesState {
         // A whole page may have one time.
         span.from = isCut ? max(settled, span.from.advanced(byMicroseconds: 1)) : settled
         (span.limits, span.stored) = (replay.atMark, isCut ? nil : Vigil.Receipt(receivedAt: newest, moment: now))
+        span.lasting = isCut ? replay.lasting : []
         span.adopted = span.adopted.filter { replay.atMark.runs.contains($0) || replay.last.runs.contains($0) }
+        if isDone, span.isBeforeStep { unsaved.noteNews() }
         keepVigil { $0.rechecks.replaceSubrange(0...0, with: isDone ? [] : [span]) }
         return faults
-    }
-
-    /// Leaves out the first of each run of a sensor's errors, as the owner does.
-    private func withoutPassingErrors(_ points: ArraySlice<HistoryPoint>, _ valid: ValidRange?) -> [HistoryPoint] {
-        guard detector.knowsErrors else { return Array(points) }
-        var (sieve, wasError) = (ErrorSieve(valid: valid, codes: detector.errorCodes), false)
-        return points.filter { point in
-            let isError = sieve.isError(point.value)
-            return exchange(&wasError, with: isError) || !isError
-        }
-    }
-
-    /// - Returns: The faults, and the breaches at `mark` and at the last reading.
-    func replay(
-        _ points: [HistoryPoint], of span: Recheck, markAt mark: Instant?, in series: Series,
-        _ known: [AlarmLimit]
-    ) -> (faults: [AnomalyEpisode], atMark: LimitWatch, last: LimitWatch) {
-        var (faults, atMark, watch) = ([AnomalyEpisode](), span.limits, span.limits)
-        var last: HistoryPoint?
-        let step = vigil?.timeBeforeStep
-        for point in span.withoutReplaced(points, known) {
-            // A clock that went back puts its readings among older ones, which must not interrupt a missed breach.
-            if last?.result == .unscored, watch.isBreached, span.mayBeOlder(point, thanStepFrom: step) { continue }
-            if let last, watch.isBreached {
-                let held = fault(holding: last.value, from: last.time, until: point.time, in: series, watch, known)
-                faults += held.map { [$0] } ?? []
-                let until = max(last.time, point.time.advanced(byMicroseconds: -1))
-                _ = watch.take(last.value, at: last.time, until: until, known, usual: usual)
-            }
-            if let broken = watch.take(point.value, at: point.time, until: point.time, known, usual: usual),
-                broken.isNew
-            {
-                let verdict = verdict(on: point.value, at: point.time, breaking: broken.limit, isLate: false)
-                faults.append(AnomalyEpisode(broken, in: series, point.value, at: point.time, verdict))
-            }
-            if point.time <= mark ?? .distantPast { atMark = watch }
-            last = point
-        }
-        return (faults, atMark, watch)
     }
 
     // MARK: Encoding
 
     /// These names cannot be ids of limits. Only 0.3 writes the last.
-    private static let (gapMark, missedMark, stepMark, tieMark, floorMark) = (
-        "/gap", "/missed", "/step", "/tie", "/floor"
-    )
+    private enum Mark: String, CaseIterable {
+        case gap = "/gap"
+        case missed = "/missed"
+        case beforeStep = "/before"
+        case late = "/late"
+        case step = "/step"
+        case tie = "/tie"
+        case floor = "/floor"
+    }
 
     /// The breaches, and with them the times that the next owner needs of the vigil.
     var markedLimits: LimitWatch {
         guard let vigil else { return limits }
-        var marks: [LimitWatch.Run] = []
-        if let span = vigil.rechecks.last, !span.isBeforeStep {
-            let from = min(span.from, span.limits.waitingSince ?? .distantFuture)
-            marks.append(LimitWatch.Run(limit: span.missedThrough == nil ? Self.gapMark : Self.missedMark, since: from))
+        var marks: [(Mark, Instant?)] = [
+            (.step, isBehindStep ? vigil.timeBeforeStep : nil), (.tie, vigil.isTied ? .epoch : nil),
+        ]
+        marks += vigil.rechecks.reversed().map {
+            (
+                $0.isBeforeStep ? .beforeStep : $0.missedThrough == nil ? .gap : .missed,
+                min($0.from, $0.limits.waitingSince ?? .distantFuture)
+            )
         }
-        if let before = vigil.timeBeforeStep, before > time ?? before {
-            marks.append(LimitWatch.Run(limit: Self.stepMark, since: before))
-        }
-
-        if vigil.isTied { marks.append(LimitWatch.Run(limit: Self.tieMark, since: .epoch)) }
-        return limits.adding(marks)
+        marks.append((.late, vigil.lateSince))
+        return limits.adding(
+            marks.compactMap { mark, time in time.map { LimitWatch.Run(limit: mark.rawValue, since: $0) } })
     }
 
     /// Moves the marks from a decoded `limits` into the vigil.
     mutating func takeMarks() {
         guard limits.isBreached, let time else { return }
-        for mark in limits.remove([Self.gapMark, Self.missedMark, Self.stepMark, Self.tieMark, Self.floorMark]) {
-            if mark.limit == Self.stepMark {
-                keepVigil { $0.timeBeforeStep = mark.since }
-            } else if mark.limit == Self.tieMark {
-                keepVigil { $0.isTied = true }
-            } else if mark.limit != Self.floorMark {
-                let isMissed = mark.limit == Self.missedMark
-                suspect(from: mark.since, limits.begun(by: mark.since), through: time, isMissed: isMissed)
+        for run in limits.remove(Mark.allCases.map(\.rawValue)) {
+            let mark = Mark(rawValue: run.limit)
+            switch mark {
+            case .step: keepVigil { $0.timeBeforeStep = run.since }
+            case .tie: keepVigil { $0.isTied = true }
+            case .late: keepVigil { $0.lateSince = run.since }
+            case .beforeStep: suspect(beforeStepFrom: run.since, LimitWatch(), firstSeen: time)
+            case .gap, .missed:
+                suspect(from: run.since, limits.begun(by: run.since), through: time, isMissed: mark == .missed)
+            case .floor, nil: break
             }
         }
     }

@@ -24,8 +24,8 @@ extension SlotCore {
         let known = models.limits.limits(of: name)
         if open.series[name]?.recheckAfter == after {
             let isCut = points.count >= Self.pointsMax
-            let (breaches, valid) = (open.series[name]?.limits, models.roles.validRange(of: name))
-            let found = open.series[name]?.recheck(points, isCut: isCut, in: name, known, valid: valid, now)
+            let breaches = open.series[name]?.limits
+            let found = open.series[name]?.recheck(points, isCut: isCut, in: name, models, now)
             // A due timer has the whole slot checked, which must not happen for each of its series.
             let due = open.series[name]?.limits == breaches ? nil : now
             faults.take(SeriesState.Watched(faults: found ?? [], due: due))

@@ -47,15 +47,12 @@ private struct Hearings {
 /// What the newest row of a quiet series says that the sender cannot learn from the store.
 private struct QuietRow {
     let isBroken: Bool
-    /// Whether it came after the clock went back.
-    let isBehind: Bool
     let isRepeated: Bool
 
-    init(of state: SeriesState, at time: Instant) {
+    init(of state: SeriesState) {
         isBroken = state.verdict.result == .anomaly && state.limits.isBreached && !state.verdict.isLate
-        isBehind = state.vigil?.timeBeforeStep ?? time > time
         // The store cannot show that a fault is over if the clock went back, or if the reading is unscored.
-        let hidesEnd = !state.limits.isBreached && (isBehind || state.vigil?.isFound == true)
+        let hidesEnd = !state.limits.isBreached && (state.isBehindStep || state.vigil?.isFound == true)
         // A value whose `for` still runs is stored as normal, but must keep a recovery from being told.
         let waits = state.limits.isBreached && !state.isAwaited
         isRepeated = isBroken || ((hidesEnd || waits) && !state.verdict.isLate && state.vigil?.silence == nil)
@@ -121,10 +118,10 @@ extension SlotCore {
         let isQuiet = now.microseconds(since: state.heardAt) >= SeriesState.backlogGrace
         if isRound, isQuiet { faults.news.quiet[name] = MissedReadings(of: state, at: noticed).watchedAfter }
         if isRound, let after = state.recheckAfter { faults.news.quiet[name] = after }
-        let row = QuietRow(of: state, at: time)
+        let row = QuietRow(of: state)
         // The row of a silent device would tell the feed that the device is back.
         if !state.isSilenceNoticed, !isOutdated, !watched.faults.isEmpty || (isRound && isQuiet && row.isRepeated),
-            !state.isAwaited || (row.isBroken && row.isBehind)
+            !state.isAwaited || (row.isBroken && state.isBehindStep)
                 || hearings.of(name.device, in: open)?.mayBeSilent(at: noticed) != true
         {
             faults.news.rows.append(LiveReading(state, of: name, at: time, repeatedAt: noticed))

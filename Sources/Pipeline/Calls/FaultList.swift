@@ -13,7 +13,9 @@ package struct FaultList: Hashable, Sendable, WireValue {
     /// The list without the optional parts, which release 0.3 cannot read.
     package var released: FaultList {
         var plain = faults.filter { $0.ending == nil }
-        for index in plain.indices { (plain[index].isFurther, plain[index].otherSince) = (false, nil) }
+        for index in plain.indices {
+            (plain[index].isFurther, plain[index].otherSince, plain[index].provenEnd) = (false, nil, nil)
+        }
         return FaultList(plain)
     }
 
@@ -23,10 +25,12 @@ package struct FaultList: Hashable, Sendable, WireValue {
             one.encodeHead(into: &writer)
             writer.write((one.limitSince ?? one.start).microseconds)
         }
-        let hasOthers = faults.contains { $0.otherSince != nil }
+        let hasEnds = faults.contains { $0.provenEnd != nil }
+        let hasOthers = hasEnds || faults.contains { $0.otherSince != nil }
         guard hasOthers || faults.contains(where: \.isTurn) else { return }
         for one in faults { writer.write(bytes: [one.ending?.rawValue ?? 0, one.isFurther ? 1 : 0]) }
         for one in faults where hasOthers { writer.write((one.otherSince ?? one.start).microseconds) }
+        for one in faults where hasEnds { writer.write((one.provenEnd ?? one.start).microseconds) }
     }
 
     package init(decoding reader: inout ByteReader) throws(FormatError) {
@@ -46,6 +50,10 @@ package struct FaultList: Hashable, Sendable, WireValue {
         for index in reader.isAtEnd ? 0..<0 : faults.indices {
             let since = Instant(microseconds: try reader.readInt64())
             faults[index].otherSince = since < faults[index].start ? since : nil
+        }
+        for index in reader.isAtEnd ? 0..<0 : faults.indices {
+            let end = Instant(microseconds: try reader.readInt64())
+            faults[index].provenEnd = end > faults[index].start ? end : nil
         }
         self.faults = faults
     }

@@ -8,20 +8,21 @@ extension Alert {
     /// ended; if both records include it, an end in either one counts.
     package func joined(with other: Alert) -> Alert {
         var alert = self
-        let latest = [self, other].filter { $0.through == max(through, other.through) }.map(\.episode)
-        let end = latest.compactMap(\.end).max()
+        let latest = [self, other].filter { $0.through == max(through, other.through) }
+        let end = latest.compactMap { one in one.episode.end.map { (one.corrections, $0) } }.max(by: <)?.1
         let peak = other.isAsBad(as: self) ? other.episode : episode
         alert.episode = AnomalyEpisode(
             id: id, kind: episode.kind, series: episode.series, start: min(episode.start, other.episode.start),
             peak: peak.peak, end: end, score: peak.score, value: peak.value, finding: peak.finding, model: peak.model)
         alert.episode.types = episode.types
         alert.episode.limitSince = limitSince(joining: other)
-        alert.episode.ending = latest.compactMap(\.ending).max()
+        alert.episode.ending = latest.compactMap(\.episode.ending).max()
         alert.news = [news, other.news].compactMap(\.self).max()
         alert.through = max(through, other.through)
         alert.devices = max(devices, other.devices)
         if members != other.members { alert.members.merge(other.members) { $0.joined(with: $1) } }
         alert.times = max(times, other.times)
+        alert.corrections = max(corrections, other.corrections)
         alert.priority = max(priority, other.priority)
         alert.deferred = [deferred, other.deferred].compactMap(\.self).max()
         if other.fate == .told { alert.fate = .told }

@@ -45,6 +45,8 @@ package struct Alert: Hashable, Sendable {
     /// The start of the last fault that a mute or repair has held back although its limit was broken before that. It is
     /// sent afterwards.
     package var deferred: Instant?
+    /// How often late readings have moved the end. Of two ends of one occurrence, that of the higher count holds.
+    package var corrections = 0
 
     /// The placeholder device of a fleet incident. `kind` distinguishes it from a real device of that name.
     package static let fleetDevice = DeviceID(unchecked: "*")

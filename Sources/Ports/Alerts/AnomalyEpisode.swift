@@ -28,6 +28,9 @@ package struct AnomalyEpisode: Hashable, Sendable {
     package var limitSince: Instant?
     /// In an owner's record, since when the value is beyond another limit, if that is earlier. Its `for` may still run.
     package var otherSince: Instant?
+    /// In an owner's record, the time of the value that has mended the limit, if verdicts may not show it: readings of the
+    /// fault came late or unscored. Further readings can only make it earlier.
+    package var provenEnd: Instant?
     /// Why it has ended, unless it has recovered. An owner records that as a fault of the last anomalous reading.
     package var ending: Ending?
     /// Whether this fault began while its series had another.

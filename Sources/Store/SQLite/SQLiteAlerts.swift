@@ -8,15 +8,11 @@ enum SQLiteAlerts {
     /// deletion does not recreate its alarms.
     static let upsert = """
         INSERT INTO alerts (\(AlertTable.columns))
-        SELECT ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?
+        SELECT ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?
         WHERE ?2 IN ('fleet', 'system') OR NOT EXISTS (SELECT 1 FROM tombstones WHERE device = ?4 AND time >= ?7)
         ON CONFLICT (id) DO UPDATE SET
             start = min(alerts.start, excluded.start), through = max(alerts.through, excluded.through),
-            ended = CASE
-                WHEN excluded.through > alerts.through THEN excluded.ended
-                WHEN excluded.through < alerts.through THEN alerts.ended
-                ELSE coalesce(max(alerts.ended, excluded.ended), alerts.ended, excluded.ended) END,
-            \(AlertTable.peak),
+            \(AlertTable.end), \(AlertTable.peak),
             devices = max(alerts.devices, excluded.devices), times = max(alerts.times, excluded.times),
             priority = max(alerts.priority, excluded.priority),
             \(AlertTable.limitSince), \(AlertTable.turns),
@@ -70,5 +66,6 @@ enum SQLiteAlerts {
         try statement.bind(orNull: alert.news?.heard.microseconds, 22)
         try statement.bind(episode.fields, 23)
         try statement.bind(orNull: alert.deferred?.microseconds, 24)
+        try statement.bind(Int64(alert.corrections), 25)
     }
 }

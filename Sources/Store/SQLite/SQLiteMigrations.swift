@@ -295,6 +295,6 @@ enum SQLiteMigrations {
         SQLDialect.sqlite.receiptColumns, SQLDialect.sqlite.findingColumns, MemberTable.endings,
         SQLDialect.sqlite.addition(ofTime: "other_since", to: "faults"),
         SQLDialect.sqlite.addition(ofTime: "deferred_start", to: "alerts"), UnscoredTable.addition,
-        ImportClaims.addition(.sqlite), BackdatedTable.addition,
+        ImportClaims.addition(.sqlite), BackdatedTable.addition, SQLDialect.sqlite.endColumns,
     ]
 }

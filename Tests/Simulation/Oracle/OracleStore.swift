@@ -76,7 +76,10 @@ struct OracleStore {
     mutating func note(faults new: [AnomalyEpisode]) {
         for fault in new {
             if let index = faults.firstIndex(where: { $0.episode.id == fault.id }) {
+                let end = [faults[index].episode.provenEnd, fault.provenEnd].compactMap(\.self).min()
+                if end != faults[index].episode.provenEnd { faults[index].isTaken = false }
                 if fault.score > faults[index].episode.score { faults[index] = (fault, false) }
+                faults[index].episode.provenEnd = end
             } else {
                 faults.append((fault, false))
             }
@@ -85,7 +88,8 @@ struct OracleStore {
 
     mutating func markTaken(_ taken: [AnomalyEpisode]) {
         for one in taken {
-            for index in faults.indices where faults[index].episode.id == one.id {
+            for index in faults.indices
+            where faults[index].episode.id == one.id && faults[index].episode.provenEnd == one.provenEnd {
                 if faults[index].episode.score <= one.score { faults[index].isTaken = true }
             }
         }
@@ -93,7 +97,7 @@ struct OracleStore {
 
     mutating func record(_ change: AlertChange) -> Set<AlertDelivery.Key> {
         for var alert in change.alerts {
-            alert.episode.types = []
+            (alert.episode.types, alert.episode.provenEnd) = ([], nil)
             alert.episode.hasSeveralReadings = false
             var alarm = alarms[alert.id] ?? Alarm(alert)
             alarm.alert = alarm.alert.joined(with: alert)
@@ -252,7 +256,7 @@ struct OracleStore {
             fault.kind == .silence || $0.verdict.result == .normal || $0.verdict.result == .learning
         }
         var ended = fault
-        ended.end = end?.time
+        ended.end = fault.provenEnd ?? end?.time
         return ended
     }
 }

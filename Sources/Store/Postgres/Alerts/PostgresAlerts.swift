@@ -35,22 +35,18 @@ enum PostgresAlerts {
                 given.model_version, given.devices, given.fate, given.times, given.priority,
                 CASE WHEN given.has_limit THEN given.limit_since END, given.ending,
                 CASE WHEN given.has_news THEN given.news_start END, CASE WHEN given.has_news THEN given.news_heard END,
-                given.finding, CASE WHEN given.is_deferred THEN given.deferred_start END
+                given.finding, CASE WHEN given.is_deferred THEN given.deferred_start END, given.corrections
             FROM unnest($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19,
-                $20, $21, $22, $23, $24, $25, $26, $27, $28) AS given (
+                $20, $21, $22, $23, $24, $25, $26, $27, $28, $29) AS given (
                 id, kind, cause, device, metric, start, through, peak, over, ended, score, value, reason, model,
                 model_version, devices, fate, times, priority, has_limit, limit_since, ending, has_news, news_start,
-                news_heard, finding, is_deferred, deferred_start)
+                news_heard, finding, is_deferred, deferred_start, corrections)
             WHERE NOT given.\(AlertTable.isOfDevice) OR NOT EXISTS (
                 SELECT FROM tombstones WHERE tombstones.device = given.device AND tombstones.time >= given.through)
             ORDER BY given.id
             ON CONFLICT (id) DO UPDATE SET
                 start = least(alerts.start, excluded.start), through = greatest(alerts.through, excluded.through),
-                ended = CASE
-                    WHEN excluded.through > alerts.through THEN excluded.ended
-                    WHEN excluded.through < alerts.through THEN alerts.ended
-                    ELSE greatest(alerts.ended, excluded.ended) END,
-                \(AlertTable.peak),
+                \(AlertTable.end), \(AlertTable.peak),
                 devices = greatest(alerts.devices, excluded.devices), times = greatest(alerts.times, excluded.times),
                 priority = greatest(alerts.priority, excluded.priority),
                 \(AlertTable.limitSince), \(AlertTable.turns),
@@ -73,7 +69,7 @@ enum PostgresAlerts {
                 .int16s(episodes.map { Int16($0.ending?.rawValue ?? 0) }), .bools(alerts.map { $0.news != nil }),
                 .times(alerts.map { $0.news?.start ?? .epoch }), .times(alerts.map { $0.news?.heard ?? .epoch }),
                 .byteStrings(episodes.map(\.fields)), .bools(alerts.map { $0.deferred != nil }),
-                .times(alerts.map { $0.deferred ?? .epoch }),
+                .times(alerts.map { $0.deferred ?? .epoch }), .int64s(alerts.map { Int64($0.corrections) }),
             ])
     }
 

@@ -290,5 +290,6 @@ enum PostgresMigrations {
         SQLDialect.postgres.addition(ofTime: "other_since", to: "faults"),
         SQLDialect.postgres.addition(ofTime: "deferred_start", to: "alerts"),
         UnscoredTable.addition, ImportClaims.addition(.postgres), BackdatedTable.addition,
+        SQLDialect.postgres.endColumns,
     ]
 }

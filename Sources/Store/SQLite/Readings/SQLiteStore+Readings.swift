@@ -132,7 +132,7 @@ extension SQLiteStore {
             try SeriesLookUp.knownID(of: faults[index].series, connection).map { (id: $0, index: index) }
         }
         // In the order of the series, a part that many of them share is unpacked once.
-        for (id, index) in known.sorted(by: { $0.id < $1.id }) {
+        for (id, index) in known.sorted(by: { $0.id < $1.id }) where faults[index].provenEnd == nil {
             let (kind, start) = (faults[index].kind, faults[index].start)
             faults[index].end = try tables.first(of: id, after: start.microseconds) {
                 kind == .silence || FaultTable.endingResults.contains($0.result)
