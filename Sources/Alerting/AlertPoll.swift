@@ -121,11 +121,11 @@ package struct AlertPoll: Hashable, Sendable {
     /// Whether to read the undated messages too, known once `told` is read.
     package var needsUndated: Bool { request.isFirst || told.contains { $0.state == .pending && $0.isUndated } }
 
-    /// The series with a broken limit or a silence.
+    /// The series with a broken limit, a silence or an open alarm.
     package var questioned: [Series] {
-        let all = episodes + faults + followed.values.joined() + alerts.map(\.episode).filter { $0.end == nil }
-        return Array(
-            Set(all.lazy.filter { $0.kind == .silence || ($0.kind == .anomaly && $0.isWatchedFault) }.map(\.series)))
+        let found = (episodes + faults + followed.values.joined()).filter { $0.kind == .silence || $0.isWatchedFault }
+        let open = alerts.map(\.episode).filter { $0.end == nil && $0.kind.isOfDevice && $0.strand.isInReadings }
+        return Array(Set((found + open).map(\.series)))
     }
 
     var deletions: [DeviceID: Instant] { Dictionary(deleted.map { ($0.device, $0.time) }, uniquingKeysWith: max) }

@@ -18,7 +18,6 @@ package struct PlantState: Sendable {
     private var work = WorkCalendar()
     private var kindsBesideNames: Set<String> = []
     private(set) var census = PlaceCensus()
-    package private(set) var endedFormulas = EndedFormulas()
 
     /// The plant of a node that has heard of it from nowhere yet.
     package init() {}
@@ -82,7 +81,7 @@ package struct PlantState: Sendable {
         let news = facts.merge(offered)
         if facts[.sweep] != sweep, isKnown {
             facts.forgetRemoved(of: NameEntry.kind)
-            endedFormulas.forget(missingIn: facts)
+            names.endedFormulas.keep { [facts] in facts[NameEntry($0.device, .formula($0.metric), "").key] != nil }
         }
         var (entries, fitted) = ([NameEntry](), Set<DeviceID>())
         entries.reserveCapacity(news.count)
@@ -91,7 +90,7 @@ package struct PlantState: Sendable {
                 guard let entry = NameEntry(fact.key, fact.value) else { continue }
                 if case .successor = entry.field { fitted.insert(entry.device) }
                 if case .formula(let metric) = entry.field {
-                    endedFormulas.take(entry, of: metric, version: fact.version)
+                    names.endedFormulas.take(entry, of: metric, version: fact.version)
                 }
                 entries.append(entry)
                 continue

@@ -104,8 +104,11 @@ extension MemoryStore {
 
     func note(faults: [AnomalyEpisode]) async throws(StoreError) {
         try keep { tables in
-            for fault in faults where fault.score > tables.faults[fault.id]?.fault.score ?? 0 {
-                tables.faults[fault.id] = (fault, false)
+            for fault in faults {
+                let old = tables.faults[fault.id]?.fault
+                var new = old.flatMap { $0.score >= fault.score ? $0 : nil } ?? fault
+                new.provenEnd = [old?.provenEnd, fault.provenEnd].compactMap(\.self).min()
+                if new != old { tables.faults[fault.id] = (new, false) }
             }
         }
     }
@@ -140,9 +143,12 @@ extension MemoryStore {
             }
             let end = later.filter { fault.kind == .silence || $0.value.result != .anomaly }.map(\.key.time).min()
             var ended = AnomalyEpisode(
-                id: fault.id, kind: fault.kind, series: fault.series, start: fault.start, peak: fault.peak, end: end,
+                id: fault.id, kind: fault.kind, series: fault.series, start: fault.start, peak: fault.peak,
+                end: fault.provenEnd ?? end,
                 score: fault.score, value: fault.value, finding: fault.finding, model: fault.model)
-            (ended.limitSince, ended.otherSince) = (fault.limitSince, fault.otherSince)
+            (ended.limitSince, ended.otherSince, ended.provenEnd) = (
+                fault.limitSince, fault.otherSince, fault.provenEnd
+            )
             return ended
         }
     }

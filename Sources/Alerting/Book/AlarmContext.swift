@@ -68,7 +68,7 @@ struct AlarmContext: Hashable, Sendable {
         }
     }
 
-    func isDropped(_ line: AlertLine) -> Bool { line.kind == .anomaly && names.roles.role(of: line.series) == .dropped }
+    func isDropped(_ line: AlertLine) -> Bool { line.kind == .anomaly && names.isDropped(line.series) }
 
     /// The priority that follows from the symptom and its duration.
     func priority(of entry: AlertEntry, at now: Instant) -> AlarmPriority {

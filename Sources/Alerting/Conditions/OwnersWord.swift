@@ -13,7 +13,10 @@ struct OwnersWord {
     /// Whether an alarm goes on although the store shows this end.
     func denies(_ end: Instant, of entry: AlertEntry, _ context: AlarmContext, _ step: Step) -> Bool {
         let (episode, limits) = (entry.episode, context.limits)
-        guard !entry.isOver, entry.standing != nil || context.isWatched(episode) else { return false }
+        guard !entry.isOver else { return false }
+        guard context.isWatched(episode) || (entry.standing != nil && episode.kind == .silence) else {
+            return episode.kind == .anomaly && liesAhead(end, of: episode.series, step)
+        }
         if entry.stands(at: step.moment, limits) { return true }
         let breach = episode.kind == .anomaly ? episode.limitSince ?? .distantPast : .distantPast
         if episode.kind == .anomaly, entry.standing?.start ?? end > end || (end <= breach && breach <= step.time) {
@@ -29,6 +32,14 @@ struct OwnersWord {
         else { return false }
         // A breach that began after the end is a return of the alarm, unless the alarm has taken it up already.
         return since <= end || end <= breach || condition.isBehind
+    }
+
+    /// Whether an end dates from before the clock went back, because the newest reading is earlier and an anomaly.
+    private func liesAhead(_ end: Instant, of series: Series, _ step: Step) -> Bool {
+        guard let row = conditions.all[series]?.row.metric else {
+            return end.microseconds(since: step.time) > Alert.aheadMax
+        }
+        return conditions.all[series]?.isBehind == true && row.verdict.result == .anomaly && row.time < end
     }
 
     /// Whether a series is still silent since this very start, whatever reading seems to follow.
@@ -60,6 +71,12 @@ struct OwnersWord {
         for line in book.lines.active where line.strand.isInReadings {
             guard let condition = conditions.all[line.series] else { continue }
             for (index, entry) in book.lines[line].enumerated() where !entry.isOver {
+                if isUnwatched(entry.episode, by: condition, book.context) {
+                    if !entry.stands(at: step.moment, book.limits) {
+                        book.end(entry, at: step.time, because: .unwatched, &step)
+                    }
+                    continue
+                }
                 let row = condition.row.metric
                 let hasSwung = condition.isBehind && book.context.isOnOtherSide(row.value, of: entry.episode)
                 let isGone = hasSwung || isOver(entry, by: condition)
@@ -73,6 +90,15 @@ struct OwnersWord {
                 book.hear(entry.episode.with(start: entry.alert.through, end: end), .store, &step)
             }
         }
+    }
+
+    /// Whether the series has ended, or the limit that its last value broke is gone.
+    private func isUnwatched(_ episode: AnomalyEpisode, by condition: SeriesCondition, _ context: AlarmContext) -> Bool
+    {
+        guard episode.kind == .anomaly else { return presence(for: episode, condition) == .ended }
+        let row = condition.row.metric
+        return condition.series == .ended
+            || (episode.isWatchedFault && row.verdict.priority != nil && context.isUnguarded(episode.series))
     }
 
     private func isOver(_ entry: AlertEntry, by condition: SeriesCondition) -> Bool {

@@ -186,7 +186,10 @@ struct StoreIntake {
                 } else if let last = look.retired[line.series.device],
                     entry.alert.through.microseconds(since: last) <= Alert.aheadMax
                 {
-                    book.end(entry, at: step.time, because: .unwatched, saying: .retirement, &step)
+                    let relief = book.context.names.fittings.exit(of: line.series.device)?.takenOver
+                    book.end(
+                        entry, at: min(max(relief ?? step.time, last), step.time), because: .unwatched,
+                        saying: .retirement, &step)
                 } else if book.context.isDropped(line) {
                     book.end(entry, at: step.time, because: .unwatched, &step)
                 } else if line.strand == .silenceOfSeries, book.context.isUnguarded(line.series),

@@ -11,6 +11,8 @@ package struct SeriesCondition: Hashable, Sendable {
         case reporting = 1
         /// Its silence is known, or the owner has taken over a reading after which the next is overdue.
         case silent = 2
+        /// No further reading is expected (`NameCatalogue.hasEnded`).
+        case ended = 3
     }
 
     /// The newest reading. It counts as late unless the owner has received it itself.
@@ -55,7 +57,9 @@ package struct SeriesConditions: Hashable, Sendable {
     }
 
     /// The answer of one owner.
-    package init(of asked: [Series], at wall: Instant, slot: (DeviceID) -> SlotCore) {
+    package init(
+        of asked: [Series], _ catalogue: NameCatalogue = NameCatalogue(), at wall: Instant, slot: (DeviceID) -> SlotCore
+    ) {
         self.init()
         for (device, names) in Dictionary(grouping: asked, by: \.device) {
             let slot = slot(device)
@@ -64,12 +68,15 @@ package struct SeriesConditions: Hashable, Sendable {
             guard let states = slot.series, let heard = DeviceActivity(states.numbers(of: device), in: states) else {
                 continue
             }
+            let hasEnded = DeviceActivity(states.numbers(of: device), in: states, names: catalogue) == nil
             let isHeard = states.numbers(of: device).contains { states[at: $0]?.isAwaited == false }
             let presence: SeriesCondition.Presence =
                 heard.isSilenceNoticed
                 ? .silent : isHeard ? .reporting : heard.mayBeSilent(at: wall) ? .silent : .unsure
             for name in names {
-                all[name] = states[name].flatMap { SeriesCondition($0, of: name, device: presence, at: wall) }
+                guard let state = states[name] else { continue }
+                all[name] = SeriesCondition(state, of: name, device: hasEnded ? .ended : presence, at: wall)
+                if catalogue.hasEnded(name, heardAt: state.lastHeard) { all[name]?.series = .ended }
             }
         }
     }

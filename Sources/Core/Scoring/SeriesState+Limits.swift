@@ -13,6 +13,8 @@ struct Vigil: Hashable, Sendable {
     var heldFor: Int64 = 0
     /// The series' own silence, once that is reported.
     @IndirectOptional var silence: Finding?
+    /// When the series was last found to have ended (`NameCatalogue.hasEnded`).
+    var restedAt: Moment?
     var late: LateRun?
     /// The earliest time of the late readings that have broken a limit since the last good one.
     var lateSince: Instant?
@@ -42,7 +44,7 @@ struct Vigil: Hashable, Sendable {
     fileprivate mutating func take(_ reading: SeriesState.Arrival, after time: Instant?, _ now: Moment) {
         if late?.isOver(at: now) == true { late = nil }
         if reading.time.microseconds(since: lateSince ?? reading.time) > ReadingBatch.bufferedAgeMax { lateSince = nil }
-        (heldFor, silence, behind, missedBehind, isTied, isFound) = (0, nil, nil, nil, false, false)
+        (heldFor, silence, behind, missedBehind, restedAt, isTied, isFound) = (0, nil, nil, nil, nil, false, false)
         arrivedAt = timeBeforeStep == nil ? nil : reading.arrivedAt
         let latest = max(time ?? .distantPast, fastThrough ?? .distantPast)
         fastThrough = latest > reading.time ? latest : nil

@@ -75,7 +75,8 @@ extension SlotCore {
     /// Call this on every tick, after `takeSilences`. It is usually free.
     /// - Parameter limits: nil on a node to which no device sends. It runs no timers.
     package mutating func takeFaults(
-        _ now: Moment, noticed: Instant, limits: LimitIndex?, beside lookout: Lookout = Lookout()
+        _ now: Moment, noticed: Instant, limits: LimitIndex?, names: NameCatalogue = NameCatalogue(),
+        beside lookout: Lookout = Lookout()
     ) -> FaultNews {
         if holder == .me, faults.dueAt <= now, watch.caughtUpAt <= now, let limits, var open = takeOpen() {
             let sinceRound = faults.roundAt.map { watch.listened(from: $0, until: now) }
@@ -88,13 +89,14 @@ extension SlotCore {
                 let known = limits.limits(of: name)
                 if round { open.series[at: number]?.countUnheard(min(sinceRound ?? 0, 2 * Self.roundEvery), now) }
                 guard !known.isEmpty || open.series[at: number]?.hasVigil == true else { continue }
+                if open.series[at: number]?.rests(as: name, by: names, now) == true { continue }
                 if !lookout.isAhead(of: name) { check(name, known, limits, &open, &hearings, round, now, noticed) }
                 if round, let forecast = open.series[at: number]?.forecast(for: name, known) {
                     faults.forecasts.append(forecast)
                 }
                 if round, !known.isEmpty, open.series[name]?.isSilenceNoticed == true { silent.insert(name.device) }
             }
-            faults.news.rows += silent.filter { !lookout.isAhead(of: $0) }.flatMap(open.silentRows)
+            faults.news.rows += silent.filter { !lookout.isAhead(of: $0) }.flatMap { open.silentRows(of: $0, names) }
             faults.news.rows.sort { $0.series < $1.series }
             faults.dueAt = max(faults.dueAt, now.advanced(byMicroseconds: Self.checkEvery))
             state = .open(open)
@@ -132,7 +134,8 @@ extension SlotCore {
         }
         guard !state.isSilenceNoticed, state.rhythm.isKnown || !state.verdict.isLate else { return }
         let due = watch.silentAt(
-            heardAt: state.heardAt, silentAfter: state.silentAfter, unheardFor: state.rhythm.unheardFor)
+            heardAt: max(state.heardAt, state.vigil?.restedAt ?? state.heardAt), silentAfter: state.silentAfter,
+            unheardFor: state.rhythm.unheardFor)
         guard due < now else { return faults.dueAt = min(faults.dueAt, due) }
         // Until the device has gone on without the series, it may be silent as a whole.
         guard let device = hearings.of(name.device, in: open),
@@ -154,19 +157,34 @@ extension SlotCore {
 
 extension SlotCore.Open {
     /// The rows that say that a device is silent as a whole.
-    fileprivate func silentRows(of device: DeviceID) -> [LiveReading] {
-        series.metrics(of: device).compactMap { metric in
-            let name = Series(device: device, metric: metric)
-            return series[name].flatMap { state in
-                state.time.map { LiveReading(state, of: name, at: $0, isSilent: true) }
-            }
-        }
+    fileprivate func silentRows(of device: DeviceID, _ names: NameCatalogue) -> [LiveReading] {
+        series.metrics(of: device).compactMap { series.silentRow(of: Series(device: device, metric: $0), names) }
+    }
+}
+
+extension SeriesStates {
+    /// - Parameter finding: Replaces that of the verdict, and becomes that of the silence's alarm.
+    package func silentRow(of series: Series, _ names: NameCatalogue, because finding: Finding? = nil) -> LiveReading? {
+        guard let state = self[series], let time = state.time else { return nil }
+        var row = LiveReading(state, of: series, at: time, isSilent: true)
+        if let finding { row.metric.verdict = state.verdict.with(finding) }
+        // The last value of an ended series must not bring its alarm back.
+        if names.hasEnded(series, heardAt: state.lastHeard) { row.metric.verdict.isLate = true }
+        return row
     }
 }
 
 extension SeriesState {
     /// The time without readings is stored in steps of this many microseconds.
     private static let unheardStep: Int64 = 600_000_000
+
+    /// Whether the series has ended. If it is taken up again, it gets its full time to report.
+    fileprivate mutating func rests(as name: Series, by names: NameCatalogue, _ now: Moment) -> Bool {
+        guard names.hasEnded(name, heardAt: lastHeard) else { return false }
+        keepVigil { ($0.silence, $0.restedAt) = (nil, now) }
+        rhythm.unheardFor = 0
+        return true
+    }
 
     fileprivate mutating func countUnheard(_ listened: Int64, _ now: Moment) {
         let old = rhythm.unheardFor

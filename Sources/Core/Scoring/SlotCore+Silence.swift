@@ -11,7 +11,8 @@ extension SlotCore {
     ///   - noticed: The current wall-clock time.
     ///   - limit: Maximum number of results. Later calls return the rest.
     package mutating func takeSilences(
-        _ now: Moment, noticed: Instant, atMost limit: Int, beside lookout: Lookout = Lookout()
+        _ now: Moment, noticed: Instant, atMost limit: Int, names: NameCatalogue = NameCatalogue(),
+        beside lookout: Lookout = Lookout()
     ) -> [Silence] {
         // If the ring names another owner, the readings may be going there.
         guard holder == .me, case .open = state, watch.look(now), limit > 0 else { return [] }
@@ -20,11 +21,9 @@ extension SlotCore {
         var next: Moment?
         var silent: [DeviceActivity] = []
         for device in open.series.chains {
-            guard let heard = open.hearing(of: device), !heard.isSilenceNoticed, let after = heard.silentAfter else {
-                continue
-            }
-            if lookout.isAhead(of: heard.series.device) { continue }
-            let end = watch.silentAt(heardAt: heard.moment, silentAfter: after, unheardFor: heard.unheardFor)
+            guard let heard = open.hearing(of: device), !lookout.isAhead(of: heard.series.device),
+                let end = open.silentAt(heard, by: watch, names, now)
+            else { continue }
             if end < now { silent.append(heard) } else { next = min(next ?? end, end) }
         }
         silent.sort { $0.series < $1.series }
@@ -79,8 +78,9 @@ struct DeviceActivity {
     let usualInterval: Int64
 
     /// - Parameter numbers: Those of one device's series in `states`.
+    /// - Parameter names: Leaves out the series that have ended.
     /// - Returns: nil if no series has a reading.
-    init?(_ numbers: SeriesStates.Chain, in states: SeriesStates) {
+    init?(_ numbers: SeriesStates.Chain, in states: SeriesStates, names: NameCatalogue? = nil) {
         var first: (series: Series, value: Double)?
         var (time, instant, moment) = (Instant.distantPast, Instant.distantPast, Moment(microseconds: .min))
         var isSilenceNoticed = false
@@ -88,6 +88,7 @@ struct DeviceActivity {
         for number in numbers {
             guard let sign = states[at: number]?.signOfLife else { continue }
             let (series, rhythm) = (states.series(at: number), sign.rhythm)
+            if names?.hasEnded(series, heardAt: sign.lastHeard) == true { continue }
             if first.map({ series < $0.series }) ?? true { first = (series, sign.value) }
             (time, instant, moment) = (max(time, sign.time), max(instant, sign.lastHeard), max(moment, sign.heardAt))
             isSilenceNoticed = isSilenceNoticed || sign.isSilenceNoticed
@@ -146,6 +147,19 @@ extension SlotCore.Open {
     func hearing(of device: DeviceID) -> DeviceActivity? { hearing(of: series.numbers(of: device)) }
 
     fileprivate func hearing(of device: SeriesStates.Chain) -> DeviceActivity? { DeviceActivity(device, in: series) }
+
+    /// When a device counts as silent; nil if it is known to be, or no reading is expected.
+    fileprivate mutating func silentAt(
+        _ heard: DeviceActivity, by watch: SilenceWatch, _ names: NameCatalogue, _ now: Moment
+    ) -> Moment? {
+        func end(_ one: DeviceActivity) -> Moment? {
+            one.silentAfter.map { watch.silentAt(heardAt: one.moment, silentAfter: $0, unheardFor: one.unheardFor) }
+        }
+        if !heard.isSilenceNoticed, case let first = end(heard), first ?? now >= now { return first }
+        let expected = DeviceActivity(series.numbers(of: heard.series.device), in: series, names: names)
+        if expected == nil { markBack(heard.series.device, now) }
+        return heard.isSilenceNoticed ? nil : expected.flatMap(end)
+    }
 
     mutating func markSilent(_ device: DeviceID) {
         witnesses[device] = nil

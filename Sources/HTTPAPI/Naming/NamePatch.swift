@@ -44,7 +44,8 @@ struct NamePatch {
             try await handlers.asking { () async throws(StoreError) in try await node.fleet.device(device) }?.metrics
             ?? []
         if node.names.formulas[device]?[metric] == nil, sent.contains(metric),
-            !handlers.plant.plant.endedFormulas.contains(series, in: await LossReport.inventory(of: [device], handlers))
+            !handlers.plant.plant.names.endedFormulas.contains(
+                series, newest: await LossReport.inventory(of: [device], handlers).time(of: series))
         {
             throw JSONObject.bad("formula", "needs a metric of its own: this one has readings already")
         }

@@ -99,7 +99,7 @@ extension Scoring {
     }
 
     package distributed func conditions(_ call: ConditionCall) async throws -> ConditionReply {
-        ConditionReply(SeriesConditions(of: call.series, at: clock.instant) { slot(of: $0) })
+        ConditionReply(SeriesConditions(of: call.series, names, at: clock.instant) { slot(of: $0) })
     }
 
     package distributed func news(_ call: LiveCall) async throws -> LiveNews {

@@ -34,7 +34,7 @@ extension Scoring {
 
     func noticeFaults(in index: Int) {
         let news = slots[index].takeFaults(
-            clock.moment, noticed: clock.instant, limits: listens ? models.limits : nil, beside: lookout)
+            clock.moment, noticed: clock.instant, limits: listens ? models.limits : nil, names: names, beside: lookout)
         guard !news.isEmpty else { return }
         if !news.faults.isEmpty { noteChange(in: index) }
         faults.note(news.faults)

@@ -12,7 +12,7 @@ extension Scoring {
     func noticeSilences(in index: Int) {
         guard listens else { return }
         let new = slots[index].takeSilences(
-            clock.moment, noticed: clock.instant, atMost: silences.room, beside: lookout)
+            clock.moment, noticed: clock.instant, atMost: silences.room, names: names, beside: lookout)
         announce(new, in: index)
     }
 
@@ -36,7 +36,7 @@ extension Scoring {
         silences.note(noticed)
         NodeMetrics.silences.increment(by: noticed.count)
         guard feed.isWatched(clock.moment) else { return }
-        for silence in noticed { feed.note(silence, in: slots[index]) }
+        for silence in noticed { feed.note(silence, in: slots[index], names) }
     }
 
     func hearAgain(_ end: SilenceEnd) {
@@ -48,7 +48,8 @@ extension Scoring {
                 metadata: ["kept": "\(SilenceLog.endedMax)"])
         }
         guard end.end == end.start, feed.isWatched(clock.moment) else { return }
-        slot(of: end.series.device).series?.row(of: end.series, isSilent: false).map { feed.note(heardAgain: $0) }
+        guard let state = slot(of: end.series.device).series?[end.series], let time = state.time else { return }
+        feed.note(heardAgain: LiveReading(state, of: end.series, at: time, isSilent: false))
     }
 
     /// Writes buffered silences to the store. Any that it does not accept are retried in the next flush.
@@ -61,22 +62,12 @@ extension Scoring {
 }
 
 extension LiveFeed {
-    fileprivate mutating func note(_ silence: Silence, in slot: SlotCore) {
+    fileprivate mutating func note(_ silence: Silence, in slot: SlotCore, _ names: NameCatalogue) {
         for metric in slot.metrics(of: silence.series.device) {
             let series = Series(device: silence.series.device, metric: metric)
-            if let row = slot.series?.row(of: series, isSilent: true, because: silence.cause.finding) {
+            if let row = slot.series?.silentRow(of: series, names, because: silence.cause.finding) {
                 note(silent: row)
             }
         }
-    }
-}
-
-extension SeriesStates {
-    /// - Parameter finding: replaces that of the verdict, and becomes that of the silence's alarm.
-    fileprivate func row(of series: Series, isSilent: Bool, because finding: Finding? = nil) -> LiveReading? {
-        guard let state = self[series], let time = state.time else { return nil }
-        var row = LiveReading(state, of: series, at: time, isSilent: isSilent)
-        row.metric.verdict = state.verdict.with(finding)
-        return row
     }
 }

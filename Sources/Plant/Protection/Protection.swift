@@ -30,7 +30,7 @@ package struct Protection: Sendable {
         let (names, mutes, fallback) = (plant.names, EndlessMutes(plant), plant.fallback)
         for device in inventory.sortedDevices {
             let isListed = !device.isOfDemo && isWanted(names.places[device])
-            for series in series(of: device, in: inventory) where !isDropped(series) {
+            for series in series(of: device, in: inventory) where !plant.names.isDropped(series) {
                 let own = plant.limitIndex.limits(of: series).filter { !bounds(of: $0, on: series).isEmpty }
                 for limit in own { working.insert(limit.id) }
                 guard isListed else { continue }
@@ -54,14 +54,17 @@ package struct Protection: Sendable {
     /// Mutes do not count here, so that what a series loses while it is muted is noticed too.
     mutating func cover(of series: Series) -> Cover {
         guard !plant.limitIndex.isEmpty, !series.device.isOfDemo else { return Cover() }
-        guard let likeness = likeness(of: series) else { return isDropped(series) ? Cover() : ownCover(of: series) }
+        guard let likeness = likeness(of: series) else {
+            return plant.names.isDropped(series) ? Cover() : ownCover(of: series)
+        }
         return alike[likeness] ?? alike.keep(ownCover(of: series), for: likeness)
     }
 
     /// Series with the same likeness have the same cover.
     /// - Returns: nil if a fitting, a receiver's rule or a lack of real readings sets the series apart from its like.
     func likeness(of series: Series) -> Likeness? {
-        guard !series.device.isOfDemo, !isDropped(series), !hearing.singlesOut(series, names: plant.names) else {
+        guard !series.device.isOfDemo, !plant.names.isDropped(series), !hearing.singlesOut(series, names: plant.names)
+        else {
             return nil
         }
         return Likeness(of: series, in: plant)
@@ -80,7 +83,9 @@ package struct Protection: Sendable {
         let heir = heir(of: series)
         guard heir != series else {
             let left = cover(of: series)
-            return Loss(series, differences([former, left]) { former.subtracting(left) }, isUnfed: isDropped(series))
+            return Loss(
+                series, differences([former, left]) { former.subtracting(left) }, isUnfed: plant.names.isDropped(series)
+            )
         }
         let isInService = self.series(of: series.device, in: inventory).contains(series)
         let left = isInService ? cover(of: series) : inventory.misses(heir) ? Cover() : cover(of: heir)
@@ -94,20 +99,13 @@ package struct Protection: Sendable {
         guard let (metrics, time) = inventory.devices[device], !fittings.isTakenOut(device, lastHeard: time) else {
             return []
         }
-        return plant.endedFormulas.removed(from: metrics.map { Series(device: device, metric: $0) }, in: inventory)
+        let (all, ended) = (metrics.map { Series(device: device, metric: $0) }, plant.names.endedFormulas)
+        return ended.isEmpty ? all : all.filter { !ended.contains($0, newest: inventory.time(of: $0)) }
     }
 
     func heir(of series: Series) -> Series { fittings.heir(of: series, isPresumed: true) }
 
     func formula(of series: Series) -> Formula? { plant.names.formulas[series.device]?[series.metric] }
-
-    /// A derived series gets no readings either if one of its operands is dropped.
-    private func isDropped(_ series: Series) -> Bool {
-        plant.names.roles.role(of: series) == .dropped
-            || formula(of: series)?.operands.contains {
-                plant.names.roles.role(of: Series(device: series.device, metric: $0)) == .dropped
-            } == true
-    }
 
     /// Those that a valid reading can break.
     private func bounds(of limit: AlarmLimit, on series: Series) -> [Watch.Bound] {

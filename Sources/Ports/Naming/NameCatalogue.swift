@@ -8,6 +8,7 @@ package struct NameCatalogue: Hashable, Sendable {
     package private(set) var peers = DeviceMap<String>()
     package var fittings = Fittings()
     package private(set) var formulas = DeviceMap<[Metric: Formula]>()
+    package var endedFormulas = EndedFormulas()
     package private(set) var roles = SeriesRoles()
     /// The number of words for states, of all series.
     package private(set) var statesCount = 0

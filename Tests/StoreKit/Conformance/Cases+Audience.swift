@@ -115,6 +115,16 @@ extension ConformanceCase {
         try await store.note(faults: [fault("t", .anomaly, score: 0.9)])
         try await store.markTaken([limit], at: Make.time(50))
         #expect(try await store.newFaults(limit: 10).map(\.score) == [0.9])
+        var proven = fault("t", .anomaly, score: 0.9)
+        for (given, kept) in [(45, 45), (30, 30), (35, nil)] as [(Int64, Int64?)] {
+            limit.provenEnd = Make.time(given)
+            try await store.note(faults: [limit])
+            try await store.markTaken([proven], at: Make.time(50))
+            let new = try await store.newFaults(limit: 10)
+            #expect(new.first?.end == kept.map(Make.time))
+            proven = new.first ?? proven
+            try await store.markTaken(new, at: Make.time(50))
+        }
         _ = try await store.delete(limit.series.device, isKnown: true)
         #expect(try await store.faults(everything) == [])
     }
