@@ -263,7 +263,9 @@ struct AlarmBook: Hashable, Sendable {
     private func hold(on entry: AlertEntry, _ step: Step) -> Hold? {
         let alarm = context.alarm(of: entry.written(entry.fate.written ?? .unwanted))
         let heard = step.time.advanced(byMicroseconds: entry.knownSince.microseconds(since: step.moment))
-        return context.holds(at: step.time).first(on: alarm, heard: heard) { parts.leader(of: entry, step) }
+        return context.holds(at: step.time).first(on: alarm, heard: heard, isOwn: !entry.isRestored) {
+            parts.leader(of: entry, step)
+        }
     }
 
     private func follow(_ entry: AlertEntry, isNews: Bool = false, hasRisen: Bool = false, _ step: inout Step) {

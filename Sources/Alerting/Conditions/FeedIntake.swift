@@ -23,10 +23,10 @@ enum FeedIntake {
                 id: open.episode.id, start: through, end: max(end, through.advanced(byMicroseconds: 1)))
             return book.hear(ended, .live, &step)
         }
-        // A device's silence, too, may seem to lie before the last one.
-        let isBehind =
-            episode.kind == .silence
-            && entries.contains { $0.isOver && (episode.start < $0.episode.start || $0.endsInFuture(step.time)) }
+        // After the clock went back, any fault may seem to lie in an old alarm, and a silence before the last one.
+        let isBehind = entries.contains {
+            $0.endsInFuture(step.time) || (episode.kind == .silence && $0.isOver && episode.start < $0.episode.start)
+        }
         guard isBehind || book.context.isWatched(episode) else {
             return book.hear(episode, .live, &step)
         }

@@ -240,7 +240,8 @@ struct StoreIntake {
 extension AlertEntry {
     /// Whether the owner has seen the limit broken without a pause since before `time`.
     fileprivate func stood(before time: Instant) -> Bool {
-        !isOver && episode.limitSince != nil && standing?.start ?? time < time
+        !isOver && episode.limitSince != nil && episode.limitSince != before?.episode.limitSince
+            && standing?.start ?? time < time
     }
 
     /// Whether the fault began before this time of the flock's clock. A device's clock may be ahead.

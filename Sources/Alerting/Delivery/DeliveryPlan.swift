@@ -39,6 +39,8 @@ package final class DeliveryPlan {
     /// Whether the sender has just learned of the fault, which is then told even if it is over.
     var isNews = false
     var hasRisen = false
+    /// A late fault, which is told to those who lack it even if it is over.
+    var fault: AnomalyEpisode?
     /// The targets that people read and that get a reminder now. It takes all their unseen alarms along.
     var reminded: Set<String> = []
 
@@ -88,6 +90,7 @@ package final class DeliveryPlan {
 
     /// Whether the alarm came back just before a pause, and the target has heard nothing since its former end.
     private func hasMissedReturn(_ target: AlertTarget) -> Bool {
+        if let fault, conversations[target.id]?.lacks(fault) == true { return true }
         guard let deferred = alert.deferred, let last = conversations[target.id]?.messages.last else { return false }
         return last.key.event.isEnd && last.created < deferred && deferred <= time
     }
@@ -190,13 +193,13 @@ package final class DeliveryPlan {
         guard let rule = waits.max(by: { $0.rank < $1.rank }), case .unseen(let wait) = rule.condition else {
             return nil
         }
-        let waited = (time ?? self.time).microseconds(since: unseenSince)
+        let waited = (time ?? self.time).microseconds(since: unseenSince(for: wait))
         return isUnseen && !alarm.isOver && (waited >= wait || waited < -Alert.aheadMax) ? nil : rule
     }
 
     /// When the first receiver was told of the alarm at its present priority, since it last returned. If none is told,
     /// it is when the fault was noticed.
-    private var unseenSince: Instant {
+    private func unseenSince(for wait: Int64) -> Instant {
         let messages = conversations.values.flatMap(\.messages)
         let end = messages.filter(\.key.event.isEnd).max { $0.created < $1.created }
         let lastEnd = end?.created
@@ -214,16 +217,17 @@ package final class DeliveryPlan {
             !$0.key.event.isEnd && $0.priority ?? alert.priority >= alert.priority
                 && $0.created > lastEnd ?? .distantPast
         }
-        if let first = told.map(made).min() { return first }
-        let isAboutToBeTold = settings.targets.contains { target in
-            guard !settings.ruleIndex[target].hasWait, case .start = owed(to: target) else {
-                return false
-            }
-            return true
-        }
-        if isAboutToBeTold { return time }
-        let start = lastEnd == nil ? alert.episode.start : alert.through
-        return alert.cause == .silence ? max(start, alert.episode.peak) : start
+        let start = max(
+            lastEnd == nil ? alert.episode.start : alert.through,
+            alert.cause == .silence ? alert.episode.peak : .distantPast)
+        let others = settings.targets.filter { !settings.ruleIndex[$0].hasWait }
+        let isAboutToBeTold = told.isEmpty && others.contains { if case .start = owed(to: $0) { true } else { false } }
+        guard let first = isAboutToBeTold ? time : told.map(made).min() else { return start }
+        // A wait does not begin anew when another receiver comes on duty.
+        let hasBegun =
+            (0..<wait).contains(first.microseconds(since: start))
+            && others.allSatisfy { obstacle(to: $0, at: start) != nil }
+        return hasBegun ? start : first
     }
 
     /// The first time within a week at which the rules admit the alarm as it is.
@@ -234,7 +238,9 @@ package final class DeliveryPlan {
         let whole = time.advanced(byMicroseconds: -(time.microseconds % 60_000_000))
         var times: Set<Instant> = []
         for rule in rules.all {
-            if case .unseen(let wait) = rule.condition { times.insert(unseenSince.advanced(byMicroseconds: wait)) }
+            if case .unseen(let wait) = rule.condition {
+                times.insert(unseenSince(for: wait).advanced(byMicroseconds: wait))
+            }
             for end in rule.hours == .always ? [] : rule.hours.ends {
                 let ahead = (end - minute + WeekHours.minutesPerWeek) % WeekHours.minutesPerWeek
                 times.insert(settings.clock.time(minutes: ahead, after: whole))
@@ -250,7 +256,9 @@ package final class DeliveryPlan {
         let search = HoldSearch(
             settings: settings, names: names, pauses: Pauses(), causes: causes,
             time: min(time, alert.episode.end ?? time))
-        let common = alert.fate == .unwanted ? search.first(on: Alarm(alert)) { leader } : nil
+        let common =
+            alert.fate == .unwanted
+            ? search.first(on: Alarm(alert)) { leader } ?? (alert.isDoubtful ? .doubt : nil) : nil
         return settings.targets.map { status(for: $0, common.map(Owed.held) ?? owed(to: $0)) } + endsOwedToRemoved
     }
 

@@ -80,26 +80,27 @@ struct Messenger: Hashable, Sendable {
         let isUntold = book.context.settings.targets.contains { told[$0.id]?.lacks(fault) == true }
         let alarm = isUntold ? Alarm(entry.alert) : book.context.alarm(of: entry.written(.told))
         guard entry.fate == .told,
-            book.context.pauses.hold(on: alarm, isKnown: isUntold || isNews, at: step.time) != nil
+            (isUntold && entry.isOver && fault.end ?? .distantFuture <= step.time)
+                || book.context.pauses.hold(on: alarm, isKnown: isUntold || isNews, at: step.time) != nil
         else { return }
         outbox.writes.add(entry.written(.told), book.limits)
         follow(
-            entry, among: book.lines[AlertLine(entry.episode)], isNews: isNews || isUntold, under: Pauses(), book, &step
+            entry, among: book.lines[AlertLine(entry.episode)], isNews: isNews, unpaused: fault, book, &step
         )
     }
 
     /// Queues the messages that the targets are owed about an alarm.
-    /// - Parameter pauses: Those that apply, if not all do.
+    /// - Parameter fault: A part of the alarm to which no pause applies.
     private mutating func follow(
         _ entry: AlertEntry, among entries: [AlertEntry], isNews: Bool = false, hasRisen: Bool = false,
-        under pauses: Pauses? = nil,
-        _ book: AlarmBook, _ step: inout Step
+        unpaused fault: AnomalyEpisode? = nil, _ book: AlarmBook, _ step: inout Step
     ) {
         guard entry.fate == .told, !outbox.targets.isEmpty else { return }
         let line = AlertLine(entry.episode)
         let others = entries.filter { $0.episode.id != entry.episode.id }
+        let pauses = fault == nil ? nil : Pauses()
         let plan = plan(for: presentAlarm(of: entry, beside: others, book), under: pauses, book, step)
-        (plan.isNews, plan.hasRisen) = (isNews, hasRisen)
+        (plan.isNews, plan.hasRisen, plan.fault) = (isNews, hasRisen, fault)
         // A sender that died in a store outage may have used the id of the start, for a milder value or an earlier occurrence.
         if entry.hasVaried || entry.alert.times > 1, entry.episode.start < book.context.sendingSince {
             outbox.conversations.doubtStart(of: entry.episode.id, to: book.context.settings.targets)
@@ -187,6 +188,7 @@ struct Messenger: Hashable, Sendable {
                     ? body(of: plan.alarm.alert, key.event, on: .reminder, to: target, book) : nil
                 outbox.renew(reminder: key, with: body, step)
             }
+            if conversation.firstPending != nil { outbox.conversations.note(stored, for: target.id) }
             switch plan.owed(to: target) {
             case .start(let occasion):
                 // A message that was dropped for lack of room would only push out another.

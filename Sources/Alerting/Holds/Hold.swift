@@ -68,9 +68,14 @@ struct HoldSearch {
 
     /// For an alarm that no receiver has heard of.
     /// - Parameter leader: Gives the alarm that is sent in this one's place.
-    func first(on alarm: Alarm, heard: Instant = .distantPast, leader: () -> Alert?) -> Hold? {
+    /// - Parameter isOwn: Whether `heard` is when the first reading came, which shows how far the clocks differ.
+    func first(on alarm: Alarm, heard: Instant = .distantPast, isOwn: Bool = false, leader: () -> Alert?) -> Hold? {
         if let hold = exclusion(of: alarm.alert.episode) { return hold }
-        guard settings.filter.hasLasted(alarm.alert, at: time) else { return alarm.alert.isDoubtful ? .doubt : .delay }
+        let alert = alarm.alert
+        let lead = isOwn && alert.isDoubtful ? max(alert.through, alert.episode.peak).microseconds(since: heard) : 0
+        guard settings.filter.hasLasted(alert, at: time.advanced(byMicroseconds: min(0, lead))) else {
+            return alert.isDoubtful ? .doubt : .delay
+        }
         return pauses.hold(on: alarm, isKnown: false, heard: heard, at: time)
             ?? leader().map { .leader($0.episode.series.metric) }
     }

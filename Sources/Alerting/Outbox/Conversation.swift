@@ -14,6 +14,8 @@ package struct Conversation: Hashable, Sendable {
     var mayHaveEnded = false
     /// Whether the clock has gone back behind the last message, whose age is then unknown.
     var isOfUnknownAge = false
+    /// Whether the alarm was active at the last look. A pause may keep its return from following an end that still waits.
+    var isActive = false
     private var hasLeapt = false
     private var mayBeBegun = false
 
@@ -58,8 +60,15 @@ package struct Conversation: Hashable, Sendable {
 
     /// The last word, unless two senders overlapped and the receiver may have heard last what contradicts the alarm's state.
     func lastWord(ofAlarmOver isOver: Bool) -> AlertDelivery? {
+        guard let last = lastWord, last.key.event.isEnd == isOver else { return lastWord }
         let newest = messages.lazy.filter { $0.state != .givenUp }.max { $0.created < $1.created }
-        return lastWord?.key.event.isEnd == isOver && newest?.key.event.isEnd != isOver ? newest : lastWord
+        if newest?.key.event.isEnd != isOver { return newest }
+        // While the clock is behind, the other times only count each sender's own messages.
+        guard last.state == .delivered, let tried = last.tried, tried < last.created else { return last }
+        return messages.last {
+            $0.state == .delivered && $0.key.event.isEnd != isOver
+                && (1...ReadingAge.aheadMin).contains($0.tried?.microseconds(since: tried) ?? 0)
+        } ?? last
     }
 
     /// Whether the receiver last heard of an end before this fault, or never of a limit or of its priority.
@@ -83,7 +92,7 @@ package struct Conversation: Hashable, Sendable {
         -> AlertDelivery.Event
     {
         let mayBeUsed = named.isEnd ? !isOwn && (isRecurring || hasLeapt) : mayBeBegun
-        (isInherited, mayHaveEnded, isOfUnknownAge) = (false, false, false)
+        (isInherited, mayHaveEnded, isOfUnknownAge, isActive) = (false, false, false, !named.isEnd)
         guard mayBeUsed || messages.contains(where: { $0.key.event == named }) else { return named }
         let last = messages.filter { $0.key.event.number != nil }.max { $0.created < $1.created }
         let leap = isOwn || hasLeapt ? 0 : Self.leaps.lowerBound + random.draw(below: Self.leaps.count)

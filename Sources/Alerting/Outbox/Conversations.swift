@@ -29,6 +29,10 @@ struct Conversations: Hashable, Sendable {
             .takeEvent(preferring: named, isRecurring: alert.times > 1, &random)
     }
 
+    mutating func note(_ alert: Alert, for target: String) {
+        all[alert.id]?[target]?.isActive = alert.episode.end == nil
+    }
+
     mutating func markOwn(_ key: AlertDelivery.Key) { all[key.alert]?[key.target]?.isOwn = true }
 
     /// Notes that an earlier sender may have sent a start without storing it.

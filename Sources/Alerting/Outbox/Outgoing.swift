@@ -9,7 +9,7 @@ struct Outgoing: Hashable, Sendable {
         case awaited
         case failed
         case givenUp(reason: String)
-        /// The message has not arrived, and would only keep a high start waiting.
+        /// The message has not arrived or is an outdated end, and would only keep a high start waiting.
         case replaced
     }
 
@@ -66,7 +66,8 @@ struct Outgoing: Hashable, Sendable {
         guard conversation?.firstPending?.key ?? key == key else { return nil }
         let last = conversation?.lastWord ?? delivery
         let priority = Int((last.priority ?? .low).rawValue)
-        let rank = last.key.event.isEnd ? AlarmPriority.allCases.count - priority : -priority
+        let rank =
+            last.key.event.isEnd && conversation?.isActive != true ? AlarmPriority.allCases.count - priority : -priority
         return Turn(rank: receipt != nil && last.key == key ? .max : rank, created: delivery.created, key: key)
     }
 
@@ -102,7 +103,7 @@ struct Outgoing: Hashable, Sendable {
             return .delivered
         }
         delivery.trouble = reason
-        if isUnheard, later.contains(where: \.isHighStart) { return .replaced }
+        if isUnheard || delivery.key.event.isEnd, later.contains(where: \.isHighStart) { return .replaced }
         guard delivery.attempts < limits.attemptsMax else {
             return .givenUp(reason: "\(reason); \(delivery.attempts) attempts")
         }

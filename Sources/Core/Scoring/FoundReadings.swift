@@ -16,7 +16,7 @@ struct FoundReadings {
         in slot: inout SlotCore, _ open: inout SlotCore.Open, _ models: inout ModelRegistry, _ now: Moment,
         at wall: Instant
     ) -> [SilenceEnd] {
-        let before = open.series[name]?.time
+        let (before, wasSilent) = (open.series[name]?.time, open.series[name]?.isSilenceNoticed == true)
         var ended: [SilenceEnd] = []
         for point in Ties().ordered(points, models.limits.limits(of: name)) {
             open.series[name]?.isAwaited = true
@@ -32,6 +32,10 @@ struct FoundReadings {
         state.isAwaited = true
         state.keepVigil { $0.isFound = true }
         open.series[name] = state
+        // An old reading does not show that a silent device is back.
+        if wasSilent {
+            for number in open.series.numbers(of: name.device) { open.series[at: number]?.isAwaited = true }
+        }
         // A value whose `for` has not been looked at yet must not end its alarm.
         let isSure = !state.verdict.isLate && (state.verdict.result == .anomaly || !state.limits.isBreached)
         if isSure { slot.faults.news.rows.append(LiveReading(state, of: name, at: newest, repeatedAt: wall)) }

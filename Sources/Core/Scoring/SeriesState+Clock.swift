@@ -86,7 +86,10 @@ extension SeriesState {
         // The next round drops the span of a series that has no limit.
         guard let first = vigil?.rechecks.last?.firstSeen ?? (isLive ? time : nil), !stored.verdict.isLate
         else { return }
-        let open = stored.vigil?.rechecks.last
+        for span in stored.vigil?.rechecks ?? [] where span.isBeforeStep {
+            suspect(beforeStepFrom: span.from, span.limits, firstSeen: span.firstSeen)
+        }
+        let open = stored.vigil?.rechecks.last { !$0.isBeforeStep }
         if other > time {
             if later == other {
                 suspect(beforeStepFrom: open?.from ?? other, open?.limits ?? stored.limits, firstSeen: first)

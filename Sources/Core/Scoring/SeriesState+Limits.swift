@@ -9,7 +9,7 @@ struct Vigil: Hashable, Sendable {
         let moment: Moment
     }
 
-    /// How long the newest value had held when it arrived, in microseconds.
+    /// How long the newest value had held at `heardAt`, in microseconds.
     var heldFor: Int64 = 0
     /// The series' own silence, once that is reported.
     @IndirectOptional var silence: Finding?

@@ -169,6 +169,11 @@ extension SlotCore.Open {
     /// Gives each series of a device that is back its full time to report again.
     private mutating func markBack(_ device: DeviceID, _ now: Moment) {
         for number in series.numbers(of: device) {
+            // The `for` of a held value runs on.
+            if let state = series[at: number], state.limits.isBreached {
+                let held = min(max(0, now.microseconds(since: state.heardAt)), AlarmLimit.patienceMax)
+                series[at: number]?.keepVigil { $0.heldFor = min($0.heldFor, AlarmLimit.patienceMax) + held }
+            }
             series[at: number]?.isSilenceNoticed = false
             series[at: number]?.heardAt = now
             series[at: number]?.rhythm.unheardFor = 0

@@ -43,11 +43,8 @@ package struct AlertDelivery: Hashable, Sendable {
         package var name: String { isEnd ? "end" : "start" }
     }
 
-    /// The start of 2020, in microseconds.
-    private static let datedFrom: Int64 = 1_577_836_800_000_000
-
     /// Whether the message was made by a node whose clock was not set yet. It may be only minutes old.
-    package var isUndated: Bool { created.microseconds < Self.datedFrom }
+    package var isUndated: Bool { created < LogClock.datedFrom }
 
     /// Raw values are in the store: never renumber.
     package enum State: UInt8, Sendable, CaseIterable {

@@ -16,8 +16,12 @@ package struct BackdatedReading: Hashable, Sendable {
 
 /// Finds the backdated readings of a log, whose order is true whatever the clock does (docs/develop/decisions/0073).
 package struct LogClock: Hashable, Sendable {
-    /// After this many backdated readings the earlier time counts as the right one.
+    /// After this many backdated readings, a log notes only those that no owner has followed.
     package static let backdatedMax: Int64 = 100_000
+    /// It then takes a step of over two days to a possible date for the correction of a clock that was ahead.
+    private static let passingStepMax = 2 * ReadingBatch.bufferedAgeMax
+    /// The start of 2020. A clock that shows an earlier time is not set.
+    static let datedFrom = Instant(microseconds: 1_577_836_800_000_000)
 
     /// The latest time of receipt.
     package private(set) var reached: Instant
@@ -32,16 +36,20 @@ package struct LogClock: Hashable, Sendable {
         let (readings, receipt) = (batch.readings, batch.readings.receivedAt)
         // A move between stores has no time of receipt.
         guard receipt < .distantFuture else { return [] }
-        if receipt >= reached || backdatedCount >= Self.backdatedMax { self = LogClock(reached: receipt) }
+        let (isFull, isDated) = (backdatedCount >= Self.backdatedMax, receipt >= Self.datedFrom)
+        if receipt >= reached || (isFull && isDated && reached.microseconds(since: receipt) > Self.passingStepMax) {
+            self = LogClock(reached: receipt)
+        }
         let isBehind = reached.microseconds(since: receipt) > ReadingAge.lateMin
         guard isBehind || batch.verdicts.results.contains(.unscored) else { return [] }
         let found = (0..<readings.count).compactMap { index -> BackdatedReading? in
             let (time, isUnscored) = (readings.times[index], batch.verdicts.results[index] == .unscored)
             if isBehind, ReadingAge(time: time, heard: receipt).isOfItsReceipt {
-                return BackdatedReading(
-                    readings[index], step: reached, wasFollowed: !isUnscored && !batch.verdicts[index].isLate)
+                let wasFollowed = !isUnscored && !batch.verdicts[index].isLate
+                return isFull && wasFollowed
+                    ? nil : BackdatedReading(readings[index], step: reached, wasFollowed: wasFollowed)
             }
-            guard isUnscored, receipt.microseconds(since: time) > ReadingBatch.bufferedAgeMax,
+            guard isUnscored, !isDated || receipt.microseconds(since: time) > ReadingBatch.bufferedAgeMax,
                 !readings.isHistory(index)
             else { return nil }
             return BackdatedReading(readings[index], step: .epoch, wasFollowed: false)

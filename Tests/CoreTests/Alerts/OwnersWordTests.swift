@@ -23,9 +23,10 @@ struct OwnersWordTests {
                 look.episodes = [alert.episode.with(end: storeShowsEnd ? owner.time() : nil)]
                 look.conditions =
                     ownerAnswers
-                    ? SeriesConditions(of: look.questioned, at: owner.time()) { _ in owner.slot }
+                    ? SeriesConditions(of: look.questioned, owner.names, at: owner.time()) { _ in owner.slot }
                     : SeriesConditions(isWhole: false)
             }
+            site.store()
             return site.sender.deliverAll().contains { $0.hasSuffix("/end") }
         }
     }
@@ -33,6 +34,13 @@ struct OwnersWordTests {
     @Test(arguments: [true, false]) func theStoreAloneEndsNoAlarm(ownerAnswers: Bool) throws {
         var site = warmSite()
         #expect(try !ends(&site, storeShowsEnd: true, ownerAnswers: ownerAnswers))
+    }
+
+    @Test(arguments: [true, false]) func aRemovalEndsItWithoutAFurtherReading(isOfLimit: Bool) throws {
+        var site = warmSite()
+        if isOfLimit { site.sender.core.valueLimits = LimitIndex() } else { site.owner.removeFormula(of: "t") }
+        #expect(try ends(&site, storeShowsEnd: false))
+        #expect(site.alarm?.ending == .unwatched)
     }
 
     @Test(arguments: [true, false], [0, 86_400] as [Int64]) func theOwnerEndsIt(storeShowsEnd: Bool, step: Int64) throws

@@ -40,12 +40,16 @@ struct SiteBench {
             sender.wait(Double(pause))
             let handled = [alarm].compactMap(\.self)
             sender.answerLook { ($0.faults, $0.handled) = (turns, handled) }
-            for alert in sender.records.flatMap(\.change.alerts) {
-                alarm = Alarm(alarm?.alert.joined(with: alert) ?? alert, acknowledgement: alarm?.acknowledgement)
-            }
-            sender.recordAll()
+            store()
             return sender.answerPosts().map { BodyText($0.body) }
         }
+    }
+
+    mutating func store() {
+        for alert in sender.records.flatMap(\.change.alerts) {
+            alarm = Alarm(alarm?.alert.joined(with: alert) ?? alert, acknowledgement: alarm?.acknowledgement)
+        }
+        sender.recordAll()
     }
 
     mutating func see() {

@@ -47,17 +47,28 @@ struct BackdatedTests {
         #expect(owner.faults.map(\.start) == (isFault ? [start] : []))
     }
 
-    @Test(arguments: [false, true]) func aLogThatHasNotedEnoughTakesItsClockForRight(crashes: Bool) {
+    @Test(arguments: [false, true], [1, 3] as [Int64]) func aLogThatHasNotedEnoughLosesNoFault(
+        crashes: Bool, days: Int64
+    ) {
         var owner = quiet(at: 4)
         var clock = LogClock(reached: owner.time(), backdatedCount: LogClock.backdatedMax)
-        owner.offset -= 86_400
+        owner.offset -= days * 86_400
         owner.hear(4)
         owner.compare(for: 100)
         owner.store(9, crashes ? .normal : .unscored)
         owner.commit([(owner.time(), 9)], &clock)
-        #expect(clock == LogClock(reached: owner.time()))
+        #expect((clock == LogClock(reached: owner.time())) == (days == 3))
         if crashes { owner = owner.restarted(after: 10, for: 30) }
         OvertakenReadings.take(owner.stored, of: series, into: &owner.slot, owner.models)
+        owner.compare(for: 100)
+        #expect(Set(owner.faults.map(\.value)) == [9])
+    }
+
+    @Test(arguments: [false, true]) func aReadingOf1970IsFoundInANewLogAndInAFullOne(isNew: Bool) {
+        var owner = quiet(at: 4)
+        var clock = isNew ? LogClock() : LogClock(reached: owner.time(), backdatedCount: LogClock.backdatedMax)
+        owner.wait(600)
+        owner.commit([(owner.time(ago: 1_800_000_000), 9)], &clock)
         owner.compare(for: 100)
         #expect(Set(owner.faults.map(\.value)) == [9])
     }

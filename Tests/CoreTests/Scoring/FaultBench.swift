@@ -7,6 +7,7 @@ import Telemetry
 struct FaultBench {
     var slot = SlotCore(slot: SlotBench.slot)
     var models = ModelRegistry()
+    var names = NameCatalogue()
     var now: Int64 = 0
     /// The wall clock minus `now`.
     var offset: Int64 = 1_800_000_000
@@ -72,6 +73,12 @@ struct FaultBench {
         }
     }
 
+    mutating func removeFormula(of name: String) {
+        let metric = Metric(unchecked: name)
+        names.endedFormulas.take(
+            NameEntry(SlotBench.device, .formula(metric), ""), of: metric, version: time().microseconds << 10)
+    }
+
     /// Waits while the store answers.
     mutating func compare(for seconds: Int64) {
         for _ in 0..<seconds {
@@ -87,8 +94,8 @@ struct FaultBench {
     mutating func wait(_ seconds: Int64) {
         for _ in 0..<seconds {
             now += 1
-            silences += slot.takeSilences(moment, noticed: time(), atMost: 9)
-            let news = slot.takeFaults(moment, noticed: time(), limits: models.limits)
+            silences += slot.takeSilences(moment, noticed: time(), atMost: 9, names: names)
+            let news = slot.takeFaults(moment, noticed: time(), limits: models.limits, names: names)
             faults += news.faults
             rows += news.rows
             quiet.merge(news.quiet) { $1 }

@@ -67,7 +67,7 @@ struct OracleExtrasJudge {
                 && own.contains { $0.alert.episode.end ?? .distantFuture <= world.weather.wall(time) }
         }
         let isHandled =
-            own.contains { $0.acknowledgement != nil || (!isClockTrue && $0.alert.fate == .told) }
+            own.contains { $0.acknowledgement != nil }
             || world.notes.allMutedAt.contains { $0 <= max(span.upperBound, world.wellSince) + OracleWorld.bound }
         for receiver in world.receivers {
             let isTold = receiver.log.contains { message in own.contains { $0.id == message.key.alert } }

@@ -98,29 +98,15 @@ extension OracleWorld {
             expect(
                 probe.interval == 0 || recent < (age - settled) / probe.interval + 2,
                 "a series reports, and its silence lasts", words(episode))
-        } else if models.model(for: probe.series.metric) == nil, !mayLinger(alarm, probe) {
+        } else if models.model(for: probe.series.metric) == nil {
             let isBroken = breaches.contains { $0.overAt > settled && (episode.value < 0) == ($0.kind == .below) }
             // A swing ends the alarm once the other side's `for` has run out.
             let isSwinging = breaches.contains { $0.overAt > settled && $0.span.lowerBound + $0.patience > settled }
             // Even without a model, the detector may report a change of level that no limit covers.
-            let hasLeapt = !episode.isWatchedFault && probe.hasLeapt(to: episode.value, by: age, holdingAt: settled)
+            let hasLeapt =
+                episode.model == Detector.untrained.id && probe.hasLeapt(to: episode.value, by: age, holdingAt: settled)
             expect(isBroken || isSwinging || hasLeapt, "an alarm is active without a fault", words(episode))
         }
     }
 
-    /// Whether an alarm may outlast its fault, because the store does not show the end.
-    private func mayLinger(_ alarm: Alarm, _ probe: OraclePlant.Probe) -> Bool {
-        guard let last = probe.samples.last(where: { $0.arrival <= age }) else { return false }
-        let newest = store.readings[probe.series]?.last
-        // A clock that was set back meets the stored readings of its own future, and their faults.
-        let isMet = probe.samples.contains {
-            $0.arrival < age - 1_800 && wall.microseconds(since: stamp(of: $0.at, probe)).magnitude <= Alert.aheadMax
-        }
-        if isMet { return true }
-        // Only the live feed tells of an end whose reading is stored unscored, or before the start.
-        let isHidden = newest?.verdict.result == .unscored || newest?.time != stamp(of: last.at, probe)
-        let gaps = weather.spans(of: .feedDrops, .senderDown, .twoSenders, .ownerDown, .ownerCutOff, .handOver)
-        let raisedAt = notes.turnedAt[alarm.id]?.at ?? 0
-        return isHidden && (notes.restartedAt >= raisedAt || gaps.contains { $0.upperBound >= raisedAt })
-    }
 }

@@ -13,7 +13,7 @@ struct OracleNotes {
     /// When the senders last restarted with other receivers.
     var restartedAt = 0
     /// The messages that a sender posted during an outage of the store, and took with it when it crashed. Their alarms may
-    /// get no end.
+    /// get no end. This is empty where nodes have copies of the alarms.
     var forgotten: Set<AlertDelivery.Key> = []
     /// When a mute, a rule or a wrong address last kept a probe's alarms from a receiver: all, and the high ones.
     var heldAt: [Pair: (any: Int, high: Int)] = [:]

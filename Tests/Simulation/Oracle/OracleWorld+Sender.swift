@@ -43,7 +43,8 @@ extension OracleWorld {
 
     func crashSender(_ index: Int) {
         notes.forgotten.formUnion(
-            senders[index].unrecorded.filter { key in !store.deliveries.contains { $0.key == key } })
+            senders[index].unrecorded.filter { key in !extras.hasCopies && !store.deliveries.contains { $0.key == key }
+            })
         senders[index] = OracleSender()
     }
 
