@@ -140,12 +140,13 @@ struct StoreIntake {
     /// An alarm that ended while the clock was ahead only seems to cover the faults since.
     private func beginIfCovered(_ fault: AnomalyEpisode, _ book: inout AlarmBook, _ step: inout Step) {
         let met = book.lines[AlertLine(fault)].filter { $0.isSame(fault) }
-        guard fault.end ?? .distantFuture <= step.time, !met.isEmpty,
+        guard fault.start <= step.time, !met.isEmpty,
             met.allSatisfy({
                 $0.endsInFuture(step.time) && $0.episode.start != fault.start && $0.alert.through != fault.start
             })
         else { return }
-        book.begin(Alert(fault, fate: .unwanted), .store, &step)
+        let end = fault.end.flatMap { $0 <= step.time ? $0 : nil }
+        book.begin(Alert(fault.with(end: end), fate: .unwanted), .store, &step)
     }
 
     /// Only its record shows whether a fault began before a pause, or as the alarm of the other side ended.
