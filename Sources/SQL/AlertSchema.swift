@@ -74,6 +74,7 @@ extension SQLDialect {
     package var endColumns: (table: String, column: String, script: String) {
         let script = """
             ALTER TABLE alerts ADD COLUMN corrections bigint NOT NULL DEFAULT 0;
+            ALTER TABLE incident_members ADD COLUMN corrections bigint NOT NULL DEFAULT 0;
             ALTER TABLE faults ADD COLUMN proven_end \(timeType);
             """
         return ("faults", "proven_end", script)

@@ -34,18 +34,24 @@ package enum MemberTable {
                 [
                     alert.id.text, device.text, "\(member.start.microseconds)",
                     member.end?.microseconds.description ?? "", "\(member.ending?.rawValue ?? 0)",
+                    "\(member.corrections)",
                 ]
             }
         }
-        let endsLater = "coalesce(excluded.ended > known.ended, excluded.ended IS NOT NULL)"
+        let endsLater = """
+            (excluded.ended IS NOT NULL
+                AND (known.ended IS NULL OR (excluded.corrections, excluded.ended) > (known.corrections, known.ended)))
+            """
         let sql = """
-            INSERT INTO incident_members AS known (incident, device, start, ended, ending)
-            SELECT c0, c1, CAST(c2 AS bigint), CAST(nullif(c3, '') AS bigint), CAST(c4 AS smallint)
-            FROM (\(dialect.rows("$1", 5))) AS given WHERE TRUE
+            INSERT INTO incident_members AS known (incident, device, start, ended, ending, corrections)
+            SELECT c0, c1, CAST(c2 AS bigint), CAST(nullif(c3, '') AS bigint), CAST(c4 AS smallint), CAST(c5 AS bigint)
+            FROM (\(dialect.rows("$1", 6))) AS given WHERE TRUE
             ON CONFLICT (incident, device) DO UPDATE SET start = excluded.start,
                 ended = CASE WHEN excluded.start > known.start OR \(endsLater) THEN excluded.ended ELSE known.ended END,
                 ending = CASE WHEN (excluded.start, excluded.ending) > (known.start, known.ending)
-                    THEN excluded.ending ELSE known.ending END
+                    THEN excluded.ending ELSE known.ending END,
+                corrections = CASE WHEN (excluded.start, excluded.corrections) > (known.start, known.corrections)
+                    THEN excluded.corrections ELSE known.corrections END
             WHERE excluded.start > known.start
                 OR excluded.start = known.start AND (\(endsLater) OR excluded.ending > known.ending)
             """
@@ -68,13 +74,14 @@ extension SQLConnection {
         let incidents = items.indices.filter { items[$0][keyPath: alert].episode.kind == .fleet }
         guard !incidents.isEmpty else { return items }
         let sql = """
-            SELECT CAST(c1 AS bigint), device, start, ended, ending
+            SELECT CAST(c1 AS bigint), device, start, ended, ending, corrections
             FROM (\(dialect.rows("$1", 2))) AS given CROSS JOIN incident_members WHERE incident = c0
             """
         let rows = try select(sql, [.rows(incidents.map { [items[$0][keyPath: alert].id.text, "\($0)"] })]) { row in
             let end = row.int64IfAny(3).map { Instant(microseconds: $0) }
             let member = IncidentMember(
-                start: Instant(microseconds: row.int64(2)), end: end, ending: AlertTable.ending(row, 4))
+                start: Instant(microseconds: row.int64(2)), end: end, ending: AlertTable.ending(row, 4),
+                corrections: Int(clamping: row.int64(5)))
             return (Int(clamping: row.int64(0)), DeviceID(unchecked: row.text(1)), member)
         }
         var members: [Int: [DeviceID: IncidentMember]] = [:]

@@ -115,7 +115,8 @@ private struct Copies {
         (alert.episode.ending, alert.deferred, alert.corrections) = (.learned, alert.through, 2)
         alert.news = Alert.News(start: Copies.time(2), heard: Copies.time(3))
         alert.members = [
-            DeviceID(unchecked: "a"): IncidentMember(start: Copies.time(1), end: Copies.time(2), ending: .unwatched)
+            DeviceID(unchecked: "a"): IncidentMember(
+                start: Copies.time(1), end: Copies.time(2), ending: .unwatched, corrections: 1)
         ]
         (alert.episode.finding.priority, alert.episode.finding.isUnconfirmed) = (.high, true)
         _ = all.nodes[0].record(AlertChange(alerts: [alert]))

@@ -132,6 +132,7 @@ struct StoreIntake {
             let line = book.lines[AlertLine(fault)]
             for (index, var entry) in line.enumerated() {
                 guard entry.correctEnd(by: fault, among: line) else { continue }
+                book.editIncidents { incidents, _, _ in incidents.correct(entry, from: line[index].episode.end) }
                 book.keep(entry, at: index, &step)
             }
         }
@@ -139,14 +140,14 @@ struct StoreIntake {
 
     /// An alarm that ended while the clock was ahead only seems to cover the faults since.
     private func beginIfCovered(_ fault: AnomalyEpisode, _ book: inout AlarmBook, _ step: inout Step) {
+        let fault = fault.with(end: fault.end.flatMap { $0 <= step.time ? $0 : nil })
         let met = book.lines[AlertLine(fault)].filter { $0.isSame(fault) }
         guard fault.start <= step.time, !met.isEmpty,
             met.allSatisfy({
                 $0.endsInFuture(step.time) && $0.episode.start != fault.start && $0.alert.through != fault.start
             })
         else { return }
-        let end = fault.end.flatMap { $0 <= step.time ? $0 : nil }
-        book.begin(Alert(fault.with(end: end), fate: .unwanted), .store, &step)
+        book.begin(Alert(fault, fate: .unwanted), .store, &step)
     }
 
     /// Only its record shows whether a fault began before a pause, or as the alarm of the other side ended.

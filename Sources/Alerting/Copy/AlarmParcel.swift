@@ -42,13 +42,15 @@ extension Alert: Packed {
         out.put(counts: devices, Int(fate.rawValue), times, Int(priority.rawValue))
         out.put(episode.limitSince, news?.start, news?.heard)
         out.put(counts: Int(episode.ending?.rawValue ?? .max), members.count)
-        for (device, member) in members.sorted(by: { $0.key < $1.key }) {
+        let sorted = members.sorted { $0.key < $1.key }
+        for (device, member) in sorted {
             out.put(device.text)
             out.put(member.start, member.end)
             out.put(counts: Int(member.ending?.rawValue ?? .max))
         }
         out.put(deferred)
         out.put(counts: corrections)
+        for (_, member) in sorted where corrections > 0 { out.put(counts: member.corrections) }
     }
 
     fileprivate init(_ from: inout ByteReader) throws(FormatError) {
@@ -68,6 +70,7 @@ extension Alert: Packed {
         }
         if !from.isAtEnd { deferred = try from.time() }
         if !from.isAtEnd { corrections = try from.amount() }
+        for device in corrections > 0 ? members.keys.sorted() : [] { members[device]?.corrections = try from.amount() }
     }
 }
 

@@ -33,7 +33,13 @@ package struct Pauses: Hashable, Sendable {
         }
         let until = repairs.map(\.until).reduce(alarm.shelvedUntil ?? time, max)
         if time < until { return .repair(until: until) }
-        if let end = episode.end { return pause(around: alert, through: end)?.hold }
+        if let end = episode.end {
+            if let pause = pause(around: alert, through: end) { return pause.hold }
+            // A logger's present reading stands in for an end that it has yet to upload.
+            guard heard.microseconds(since: end).magnitude < ReadingBatch.historyAge,
+                heard.microseconds(since: episode.peak) > ReadingAge.lateMin
+            else { return nil }
+        }
         guard episode.isBreach, time < heard.advanced(byMicroseconds: Self.uploadPatience) else { return nil }
         return pause(around: alert, through: episode.peak).flatMap { $0.until <= heard ? $0.hold : nil }
     }

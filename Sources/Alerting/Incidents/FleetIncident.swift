@@ -34,6 +34,8 @@ struct FleetIncident: Hashable, Sendable {
     var joinedAt: Moment
     /// When to look again whether a member swings.
     private var waitsUntil = Moment(microseconds: .min)
+    /// Whether `lastEnd` has yet to follow a corrected end.
+    private var isCorrected = false
     /// Whether the filter accepts any member.
     var isWanted = false
     /// Whether all members are known. Initially false for an incident restored from another sender.
@@ -152,7 +154,24 @@ struct FleetIncident: Hashable, Sendable {
         lastEnd = max(lastEnd, end)
         guard let row = alert.members[member.line.series.device] else { return }
         let ending = [row.ending, why].compactMap(\.self).max()
-        alert.members[member.line.series.device] = IncidentMember(start: row.start, end: end, ending: ending)
+        alert.members[member.line.series.device] = IncidentMember(
+            start: row.start, end: end, ending: ending, corrections: row.corrections)
+    }
+
+    /// Follows `AlertEntry.correctEnd`. Call `takeCorrections` afterwards.
+    mutating func correct(_ episode: AnomalyEpisode, from old: Instant?) {
+        guard var row = alert.members[episode.series.device], row.end == old, AlertLine(episode).group == group else {
+            return
+        }
+        (row.end, row.corrections) = (episode.end, min(row.corrections, .max - 1) + 1)
+        (alert.members[episode.series.device], isCorrected) = (row, true)
+    }
+
+    mutating func takeCorrections() {
+        guard exchange(&isCorrected, with: false) else { return }
+        alert.corrections = min(alert.corrections, .max - 1) + 1
+        lastEnd = alert.members.values.compactMap(\.end).max() ?? lastEnd
+        if isOver { alert.episode.end = max(lastEnd, alert.episode.peak) }
     }
 
     /// The entries of the members that have ended.
@@ -184,7 +203,8 @@ struct FleetIncident: Hashable, Sendable {
 
     mutating func bury(_ device: DeviceID, at time: Instant) {
         guard let row = alert.members[device], row.start < time, row.end ?? time >= time else { return }
-        alert.members[device] = IncidentMember(start: row.start, end: time, ending: .deleted)
+        alert.members[device] = IncidentMember(
+            start: row.start, end: time, ending: .deleted, corrections: row.corrections)
     }
 
     /// - Returns: true if the member is now the worst of all.

@@ -82,6 +82,12 @@ struct IncidentBook: Hashable, Sendable {
 
     mutating func end(_ entry: AlertEntry) { all.end(entry) }
 
+    mutating func correct(_ entry: AlertEntry, from old: Instant?) {
+        for id in all.of(entry.episode.series.device).map(\.alert.id) {
+            all.edit(id, isToStore: true) { $0.correct(entry.episode, from: old) }
+        }
+    }
+
     /// Notes that the episodes of all members have been heard.
     mutating func complete(_ id: AlertID) { all.edit(id) { $0.isWhole = true } }
 

@@ -56,7 +56,8 @@ struct Incidents: Hashable, Sendable {
     }
 
     mutating func takeUnwritten() -> [Alert] {
-        exchange(&unwritten, with: []).sorted().compactMap { all[$0]?.tellAt == nil ? all[$0]?.alert : nil }
+        for id in unwritten { all[id]?.takeCorrections() }
+        return exchange(&unwritten, with: []).sorted().compactMap { all[$0]?.tellAt == nil ? all[$0]?.alert : nil }
     }
 
     /// The incidents to report or to end now.

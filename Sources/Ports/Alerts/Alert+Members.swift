@@ -6,17 +6,20 @@ package struct IncidentMember: Hashable, Sendable {
     package var end: Instant?
     /// Why it has ended, unless it has recovered.
     package var ending: Ending?
+    /// See `Alert.corrections`.
+    package var corrections: Int
 
-    package init(start: Instant, end: Instant?, ending: Ending? = nil) {
-        (self.start, self.end, self.ending) = (start, end, ending)
+    package init(start: Instant, end: Instant?, ending: Ending? = nil, corrections: Int = 0) {
+        (self.start, self.end, self.ending, self.corrections) = (start, end, ending, corrections)
     }
 
-    /// Of two records the later episode counts. Of one episode, the later end and the greater ending do.
+    /// Of two records the later episode counts. Of one episode, the corrected or else later end and the greater ending do.
     package func joined(with other: IncidentMember) -> IncidentMember {
         guard start == other.start else { return other.start > start ? other : self }
+        let ends = [self, other].compactMap { one in one.end.map { (one.corrections, $0) } }
         return IncidentMember(
-            start: start, end: [end, other.end].compactMap(\.self).max(),
-            ending: [ending, other.ending].compactMap(\.self).max())
+            start: start, end: ends.max(by: <)?.1,
+            ending: [ending, other.ending].compactMap(\.self).max(), corrections: max(corrections, other.corrections))
     }
 }
 

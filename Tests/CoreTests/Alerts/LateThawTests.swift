@@ -42,6 +42,44 @@ struct LateThawTests {
         #expect(site.alarm?.alert.episode.end == end)
     }
 
+    private func thaw(of device: String, until end: Double, isProven: Bool) -> AnomalyEpisode {
+        let plain = AlertBench.episode(device, -600, end)
+        let limit = AlarmLimit(id: "l", metric: plain.series.metric, low: nil, high: 8)
+        var fault = AnomalyEpisode(
+            id: plain.id, kind: .anomaly, series: plain.series, start: plain.start, peak: plain.start, end: plain.end,
+            score: limit.score(9), value: 9, finding: limit.finding(9), model: limit.model)
+        fault.provenEnd = isProven ? plain.end : nil
+        return fault
+    }
+
+    @Test(arguments: [3, 60]) mutating func anIncidentFollowsItsMembers(polls: Int) {
+        for (end, isProven, count) in [(0.0, false, polls), (-400, true, 60)] {
+            let faults = (0..<30).map { thaw(of: "d\($0)", until: end, isProven: isProven) }
+            for round in 0..<count {
+                site.sender.wait(5)
+                site.sender.answerLook { $0.faults = round == 0 ? faults : [] }
+                site.store()
+            }
+        }
+        let end = AlertBench.episode("d", -400).start
+        #expect(site.alarm?.alert.episode.end == end)
+        #expect(site.alarm?.alert.members.values.map(\.end) == Array(repeating: end, count: 30))
+    }
+
+    @Test(arguments: [(-400, 0), (-200, 2)] as [(Double, Int)]) mutating func aPastMuteAwaitsTheEnd(
+        end: Double, messages: Int
+    ) {
+        let span = AlertBench.episode("d", -700, -300)
+        let mute = Mute(scope: .init(device: span.series.device), since: span.start, until: span.end, reason: "")
+        let faults = [0: thaw(of: "d", until: 0, isProven: false), 3: thaw(of: "d", until: end, isProven: true)]
+        let sent = (0..<30).flatMap { round in
+            site.sender.wait(5)
+            site.sender.answerLook { ($0.mutes, $0.faults) = ([mute], faults[round].map { [$0] } ?? []) }
+            return site.sender.deliverAll()
+        }
+        #expect(sent.count == messages)
+    }
+
     @Test mutating func aRestartDuringTheUploadLosesNoEnd() {
         site.owner.models.limits = FaultBench(for: 0).models.limits
         site.owner.hear(4)

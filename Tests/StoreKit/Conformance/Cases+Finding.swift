@@ -7,12 +7,14 @@ extension ConformanceCase {
         var (worse, incident) = (plain("d", 1, score: 0.9), plain("*", 2, kind: .fleet))
         worse.episode.finding = AlarmLimit(id: "l", metric: worse.episode.series.metric, low: nil, high: 8).finding(9)
         worse.episode.finding.reason = "r"
-        let views: [(start: Int64, end: Int64, ending: Ending?)] = [
-            (1, 5, nil), (1, 4, .deleted), (1, 6, .learned), (7, 8, nil),
+        let views: [(start: Int64, end: Int64, ending: Ending?, corrections: Int)] = [
+            (1, 5, nil, 0), (1, 4, .deleted, 0), (1, 6, .learned, 0), (1, 3, nil, 1), (1, 6, nil, 0), (7, 8, nil, 0),
         ]
         var joined = incident
         for view in views {
-            let member = IncidentMember(start: Make.time(view.start), end: Make.time(view.end), ending: view.ending)
+            let member = IncidentMember(
+                start: Make.time(view.start), end: Make.time(view.end), ending: view.ending,
+                corrections: view.corrections)
             incident.members = [DeviceID(unchecked: "a"): member]
             joined = joined.joined(with: incident)
             _ = try await store.record(AlertChange(alerts: [incident]))
