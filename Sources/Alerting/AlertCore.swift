@@ -231,7 +231,7 @@ package struct AlertCore: Hashable, Sendable {
         messenger.follow(book, &step)
         book.forgetOver(closing: messenger.closing, step)
         messenger.forget(allBut: book)
-        messenger.outbox.conversations.doubtAges(after: step.time.advanced(byMicroseconds: limits.remindEvery))
+        messenger.outbox.conversations.doubtAges(after: step.time.advanced(byMicroseconds: Alert.aheadMax))
     }
 
     /// Takes up what people and other senders have done.

@@ -38,22 +38,21 @@ package enum MemberTable {
                 ]
             }
         }
-        let endsLater = """
-            (excluded.ended IS NOT NULL
-                AND (known.ended IS NULL OR (excluded.corrections, excluded.ended) > (known.corrections, known.ended)))
-            """
+        func corrects(_ one: String, _ other: String) -> String {
+            "coalesce(\(one).corrections > \(other).corrections AND \(one).ended > \(other).start, false)"
+        }
+        let replaces = "(excluded.start > known.start OR \(corrects("excluded", "known")))"
+        let endsLater = "coalesce(excluded.ended > known.ended, excluded.ended IS NOT NULL)"
         let sql = """
             INSERT INTO incident_members AS known (incident, device, start, ended, ending, corrections)
             SELECT c0, c1, CAST(c2 AS bigint), CAST(nullif(c3, '') AS bigint), CAST(c4 AS smallint), CAST(c5 AS bigint)
             FROM (\(dialect.rows("$1", 6))) AS given WHERE TRUE
             ON CONFLICT (incident, device) DO UPDATE SET start = excluded.start,
-                ended = CASE WHEN excluded.start > known.start OR \(endsLater) THEN excluded.ended ELSE known.ended END,
-                ending = CASE WHEN (excluded.start, excluded.ending) > (known.start, known.ending)
-                    THEN excluded.ending ELSE known.ending END,
-                corrections = CASE WHEN (excluded.start, excluded.corrections) > (known.start, known.corrections)
-                    THEN excluded.corrections ELSE known.corrections END
-            WHERE excluded.start > known.start
-                OR excluded.start = known.start AND (\(endsLater) OR excluded.ending > known.ending)
+                ended = CASE WHEN \(replaces) OR \(endsLater) THEN excluded.ended ELSE known.ended END,
+                ending = CASE WHEN \(replaces) OR excluded.ending > known.ending THEN excluded.ending ELSE known.ending END,
+                corrections = CASE WHEN \(replaces) THEN excluded.corrections ELSE known.corrections END
+            WHERE NOT \(corrects("known", "excluded"))
+                AND (\(replaces) OR excluded.start = known.start AND (\(endsLater) OR excluded.ending > known.ending))
             """
         return SQLValue.parts(of: rows).map { (sql, [$0]) }
     }

@@ -51,7 +51,7 @@ struct AlarmBook: Hashable, Sendable {
             follow(entries[index], &step)
             return begin(new, source, isApart: true, &step)
         }
-        let mayRename = !isKnown && !entries.contains { $0.isOver && $0.episode.id == episode.id }
+        let mayRename = !isKnown && !same.contains { entries[$0].hasCutShort(episode) }
         for index in open { grow(at: index, in: line, by: episode, mayRename: mayRename, &step) }
     }
 

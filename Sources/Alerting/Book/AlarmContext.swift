@@ -51,6 +51,10 @@ struct AlarmContext: Hashable, Sendable {
     /// A node that has no plant yet must not take a limit for removed.
     func isUnguarded(_ series: Series) -> Bool { knowsLimits && valueLimits.limits(of: series).isEmpty }
 
+    func holdsLimits(_ row: LiveReading) -> Bool {
+        knowsLimits && valueLimits.limits(of: row.series).allSatisfy { $0.holds(row.metric.value) }
+    }
+
     /// Whether it breaks a limit, or is the silence of something that has one.
     func isWatched(_ episode: AnomalyEpisode) -> Bool {
         episode.isWatchedFault

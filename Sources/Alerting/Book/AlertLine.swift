@@ -141,6 +141,13 @@ struct AlertEntry: Hashable, Sendable {
     /// Whether the series has recovered at `time` but the off-delay has not elapsed.
     func isClosing(at time: Instant) -> Bool { episode.end.map { $0 <= time } == true && !alert.isEndSure(at: time) }
 
+    /// The microseconds until the end may be told. One that is dated ahead counts from when the sender heard of it.
+    func rest(ofOffDelay delay: Int64, _ step: Step) -> Int64 {
+        guard !alert.hasBeenOver(for: delay, at: step.time) else { return 0 }
+        return delay
+            - max(step.time.microseconds(since: episode.end ?? step.time), step.moment.microseconds(since: touched))
+    }
+
     /// The time at which to end the alarm, which must be later than its last start.
     func end(notBefore time: Instant) -> Instant { max(time, alert.through.advanced(byMicroseconds: 1)) }
 
@@ -163,6 +170,11 @@ struct AlertEntry: Hashable, Sendable {
         guard let end = episode.end, !isVoid, !episode.isOnOtherSide(of: other) else { return false }
         return episode.id == other.id || episode.start == other.start
             || (alert.through == other.start && end > other.start)
+    }
+
+    /// Whether this alarm is over while the readings show its episode going on, as when nothing has watched it for a time.
+    func hasCutShort(_ other: AnomalyEpisode) -> Bool {
+        isOver && (episode.id == other.id || episode.ending == .unwatched)
     }
 
     /// Whether `other` ended before this alarm's latest recurrence.

@@ -79,7 +79,7 @@ struct OwnersWord {
                 }
                 let row = condition.row.metric
                 let hasSwung = condition.isBehind && book.context.isOnOtherSide(row.value, of: entry.episode)
-                let isGone = hasSwung || isOver(entry, by: condition)
+                let isGone = hasSwung || isOver(entry, by: condition, book.context)
                 if isGone || entry.goneAt != nil {
                     book.mark(at: index, in: line) { $0.goneAt = isGone ? step.moment : nil }
                 }
@@ -92,23 +92,31 @@ struct OwnersWord {
         }
     }
 
-    /// Whether the series has ended, or the limit that its last value broke is gone.
+    /// Whether the series has ended, or the limit that its last value broke is gone or wider.
     private func isUnwatched(_ episode: AnomalyEpisode, by condition: SeriesCondition, _ context: AlarmContext) -> Bool
     {
         guard episode.kind == .anomaly else { return presence(for: episode, condition) == .ended }
         let row = condition.row.metric
-        return condition.series == .ended
-            || (episode.isWatchedFault && row.verdict.priority != nil && context.isUnguarded(episode.series))
+        guard episode.isWatchedFault, row.verdict.priority != nil, condition.series != .ended else {
+            return condition.series == .ended
+        }
+        return context.isUnguarded(episode.series)
+            || (condition.breachedSince == nil && context.holdsLimits(condition.row))
     }
 
-    private func isOver(_ entry: AlertEntry, by condition: SeriesCondition) -> Bool {
+    private func isOver(_ entry: AlertEntry, by condition: SeriesCondition, _ context: AlarmContext) -> Bool {
         let row = condition.row
         guard entry.episode.kind == .anomaly else {
             return presence(for: entry.episode, condition) == .reporting
                 && (!entry.episode.isSilenceOfSeries || row.metric.time != entry.alert.through)
         }
+        // An owner that has its last reading only from the store may not have run the `for` yet.
+        let isSure =
+            row.isSignOfLife
+            || (context.holdsLimits(row)
+                && row.metric.time > max(entry.episode.peak, entry.episode.limitSince ?? .distantPast))
         return entry.episode.isWatchedFault && condition.breachedSince == nil && row.metric.verdict.result != .anomaly
-            && (condition.isBehind || (row.isSignOfLife && row.metric.time > entry.alert.through))
+            && (condition.isBehind || (isSure && row.metric.time > entry.alert.through))
     }
 
     private func presence(for silence: AnomalyEpisode, _ condition: SeriesCondition) -> SeriesCondition.Presence {

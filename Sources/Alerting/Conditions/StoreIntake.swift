@@ -171,10 +171,11 @@ struct StoreIntake {
         let met = book.lines[line].enumerated().filter { $1.isSame(fault) }
         guard fault.limitSince != nil, fault.end ?? .distantFuture <= step.time,
             case (let index, var first)? = met.min(by: { $0.element.episode.isBefore($1.element.episode) }),
-            first.fate.written != nil, fault.start < first.episode.start,
+            first.fate.written != nil || (first.incident != nil && first.isOver), fault.start < first.episode.start,
             first.episode.start.microseconds(since: fault.start) < book.limits.sameWithin
         else { return }
         first.episode = first.episode.with(start: fault.start, end: first.episode.end)
+        book.editIncidents { incidents, _, _ in incidents.correct(first, from: first.episode.end) }
         book.keep(first, at: index, &step)
     }
 
@@ -242,8 +243,7 @@ struct StoreIntake {
 extension AlertEntry {
     /// Whether the owner has seen the limit broken without a pause since before `time`.
     fileprivate func stood(before time: Instant) -> Bool {
-        !isOver && episode.limitSince != nil && episode.limitSince != before?.episode.limitSince
-            && standing?.start ?? time < time
+        !isOver && episode.limitSince.map { $0 >= before?.episode.end ?? $0 } == true && standing?.start ?? time < time
     }
 
     /// Whether the fault began before this time of the flock's clock. A device's clock may be ahead.

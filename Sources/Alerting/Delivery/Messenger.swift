@@ -77,10 +77,11 @@ struct Messenger: Hashable, Sendable {
         _ entry: AlertEntry, with fault: AnomalyEpisode, isNews: Bool, _ book: AlarmBook, _ step: inout Step
     ) {
         let told = outbox.conversations[entry.episode.id]
-        let isUntold = book.context.settings.targets.contains { told[$0.id]?.lacks(fault) == true }
+        let lacks = book.context.settings.targets.map { told[$0.id]?.lacks(fault) }
+        let isUntold = lacks.contains { $0 ?? entry.isOver }
         let alarm = isUntold ? Alarm(entry.alert) : book.context.alarm(of: entry.written(.told))
         guard entry.fate == .told,
-            (isUntold && entry.isOver && fault.end ?? .distantFuture <= step.time)
+            (lacks.contains(true) && entry.isOver && fault.end ?? .distantFuture <= step.time)
                 || book.context.pauses.hold(on: alarm, isKnown: isUntold || isNews, at: step.time) != nil
         else { return }
         outbox.writes.add(entry.written(.told), book.limits)
@@ -114,15 +115,13 @@ struct Messenger: Hashable, Sendable {
         let waits = newest[line.series].map { entry.isBelied(by: $0.row, heard: $0.at, book.context, step) } == true
         for (target, delay) in tellStarts(plan, of: entry.written(.told), book, &step) {
             let mayReturn = waits || (mayGoOn && (delay > 0 || line.kind == .silence))
-            if isReplaced || (entry.alert.hasBeenOver(for: delay, at: step.time) && !mayReturn) {
+            let left = entry.rest(ofOffDelay: delay, step)
+            if isReplaced || (left <= 0 && !mayReturn) {
                 tellEnd(of: entry.written(.told), to: target, book, &step)
-            } else if let end = entry.episode.end {
+            } else if entry.isOver {
                 closing.insert(line)
                 closingAt = min(
-                    closingAt,
-                    max(
-                        end.advanced(byMicroseconds: delay),
-                        step.time.advanced(byMicroseconds: waits ? book.limits.reviewEvery : 0)))
+                    closingAt, step.time.advanced(byMicroseconds: max(left, waits ? book.limits.reviewEvery : 0)))
             }
         }
     }
@@ -157,7 +156,7 @@ struct Messenger: Hashable, Sendable {
         }
         // The operator saw the worst reading of all. A milder present one is no move.
         if let seen = own.acknowledgement, let value = seen.value, !entry.episode.hasGoneFurther(than: value),
-            !isWorseThanTold(entry)
+            !isWorseThanTold(entry, to: book.context.settings.targets)
         {
             own.acknowledgement = Alarm.Acknowledgement(
                 by: seen.by, at: seen.at, note: seen.note, priority: seen.priority,
@@ -167,9 +166,9 @@ struct Messenger: Hashable, Sendable {
     }
 
     /// Whether a worse value has a lower score than the alarm's, as under a less urgent limit, and is still news to a target.
-    private func isWorseThanTold(_ entry: AlertEntry) -> Bool {
+    private func isWorseThanTold(_ entry: AlertEntry, to targets: [AlertTarget]) -> Bool {
         guard let present = entry.present, present.isWorse(than: entry.episode.value, times: 1) else { return false }
-        return outbox.conversations[entry.episode.id].values.contains {
+        return targets.compactMap { outbox.conversations[entry.episode.id][$0.id] }.contains {
             $0.lastWord?.value.map { present.isWorse(than: $0, times: Alarm.worseTimesSeen) } == true
         }
     }

@@ -158,12 +158,17 @@ struct FleetIncident: Hashable, Sendable {
             start: row.start, end: end, ending: ending, corrections: row.corrections)
     }
 
-    /// Follows `AlertEntry.correctEnd`. Call `takeCorrections` afterwards.
-    mutating func correct(_ episode: AnomalyEpisode, from old: Instant?) {
-        guard var row = alert.members[episode.series.device], row.end == old, AlertLine(episode).group == group else {
+    /// Gives a member that has ended the times that late readings show. Call `takeCorrections` afterwards.
+    mutating func correct(_ entry: AlertEntry, from old: Instant?) {
+        let (episode, start) = (entry.episode, entry.alert.times == 1 ? entry.episode.start : entry.alert.through)
+        guard var row = alert.members[episode.series.device], old != nil, row.end == old,
+            AlertLine(episode).group == group
+        else {
             return
         }
         (row.end, row.corrections) = (episode.end, min(row.corrections, .max - 1) + 1)
+        row.start = min(row.start, start)
+        alert.episode = alert.episode.with(start: min(alert.episode.start, start), end: alert.episode.end)
         (alert.members[episode.series.device], isCorrected) = (row, true)
     }
 
@@ -193,10 +198,18 @@ struct FleetIncident: Hashable, Sendable {
     }
 
     /// The reason for a member's end can become known after that end.
-    mutating func takeEndings(from lines: AlarmLines) {
+    mutating func takeEndings(from lines: AlarmLines, _ context: AlarmContext, at time: Instant) {
+        // A new sender hears no episode of a dropped series.
+        for (device, row) in alert.members where row.end == nil && !devices.contains(device) {
+            let line = AlertLine(Series(device: device, metric: alert.episode.series.metric), alert.cause)
+            if context.isDropped(line) {
+                end(Member(line: line, start: row.start), at: max(time, row.start), because: .unwatched)
+            }
+        }
         for episode in ended(in: lines).map(\.episode) where episode.ending != nil {
             guard let row = alert.members[episode.series.device] else { continue }
-            let known = IncidentMember(start: row.start, end: row.end, ending: episode.ending)
+            let known = IncidentMember(
+                start: row.start, end: row.end, ending: episode.ending, corrections: row.corrections)
             alert.members[episode.series.device] = row.joined(with: known)
         }
     }

@@ -84,7 +84,7 @@ struct IncidentBook: Hashable, Sendable {
 
     mutating func correct(_ entry: AlertEntry, from old: Instant?) {
         for id in all.of(entry.episode.series.device).map(\.alert.id) {
-            all.edit(id, isToStore: true) { $0.correct(entry.episode, from: old) }
+            all.edit(id, isToStore: true) { $0.correct(entry, from: old) }
         }
     }
 
@@ -219,7 +219,7 @@ struct IncidentBook: Hashable, Sendable {
             if fleet.tellAt == nil, let end = fleet.endsAt(context.limits), end <= step.moment,
                 !fleet.awaitsSwing(in: lines, context.limits, now: step.moment)
             {
-                fleet.takeEndings(from: lines)
+                fleet.takeEndings(from: lines, context, at: step.time)
                 if left > 0 { fleet.alert.episode.finding.add(left: left, of: count) }
                 dismiss(fleet.open, of: id, in: &lines, step)
                 fleet.open = []

@@ -106,7 +106,7 @@ package struct BackdatedRun: Sendable {
         guard !hasFollowed || points.contains(where: { $0.result == .unscored }) else { return SeriesState.Watched() }
         let time = state.time ?? last.time
         let span = Recheck(from: .distantPast, limits: LimitWatch(), through: .distantFuture, firstSeen: time)
-        var replay = Replay(points, in: span, markAt: nil, of: series, state, models)
+        var replay = LimitReplay(points, in: span, markAt: nil, of: series, state, models)
         replay.hold(until: .distantFuture)
         let lasting = state.limits.runOut(continuing: replay.last, known, begunBy: firstSeen ?? step, at: time)
         let over = replay.faults.filter { fault in

@@ -18,6 +18,8 @@ struct Vigil: Hashable, Sendable {
     var late: LateRun?
     /// The earliest time of the late readings that have broken a limit since the last good one.
     var lateSince: Instant?
+    /// The last faults that were found out of order. A further late reading may end one sooner.
+    private(set) var lateFaults: [AnomalyEpisode] = []
     /// Whether the last late reading was a sensor's error.
     var wasLateError = false
     /// The first late reading that may come from a node whose clock is behind.
@@ -40,9 +42,15 @@ struct Vigil: Hashable, Sendable {
     /// The spans that wait to be compared with the store, the present one last.
     var rechecks: [Recheck] = []
 
+    mutating func note(late faults: [AnomalyEpisode]) {
+        let new = faults.suffix(LimitWatch.countMax)
+        lateFaults = (lateFaults.filter { old in !new.contains { $0.id == old.id } } + new).suffix(LimitWatch.countMax)
+    }
+
     /// Drops what was noted about the reading before.
     fileprivate mutating func take(_ reading: SeriesState.Arrival, after time: Instant?, _ now: Moment) {
         if late?.isOver(at: now) == true { late = nil }
+        lateFaults.removeAll { reading.time.microseconds(since: $0.start) > ReadingBatch.bufferedAgeMax }
         if reading.time.microseconds(since: lateSince ?? reading.time) > ReadingBatch.bufferedAgeMax { lateSince = nil }
         (heldFor, silence, behind, missedBehind, restedAt, isTied, isFound) = (0, nil, nil, nil, nil, false, false)
         arrivedAt = timeBeforeStep == nil ? nil : reading.arrivedAt
@@ -194,7 +202,10 @@ extension SeriesState {
         let verdict = run.take(late, in: self, known, &watched.faults, now)
         let since = min(reading.time, vigil?.lateSince ?? reading.time)
         keepVigil { ($0.late, $0.lateSince) = (run, run.isBreached ? since : nil) }
-        if run.isBreached || since < reading.time { suspect(lateAt: since, known) }
+        keepVigil { [watched] in $0.note(late: watched.faults) }
+        let around = vigil?.lateFaults.filter { reading.time < $0.provenEnd ?? .distantFuture } ?? []
+        let from = around.compactMap(\.limitSince).reduce(since, min)
+        if run.isBreached || from < reading.time { suspect(lateAt: from, known) }
         return verdict
     }
 
@@ -209,7 +220,14 @@ extension SeriesState {
             byMicroseconds: waited < Self.backlogGrace ? 0 : heldFor)
         let (before, value) = (limits, heldValue(after: waited))
         var watched = Watched()
-        if let broken = limits.take(value, at: time, until: until, known, usual: usual), broken.isNew {
+        let broken = limits.take(value, at: time, until: until, known, usual: usual)
+        // A saved verdict has no finding.
+        if isAwaited, let broken, verdict.result == .anomaly, verdict.model == broken.limit.model,
+            verdict.finding == nil
+        {
+            amend(verdict(on: value, at: time, breaking: broken.limit, isLate: false))
+        }
+        if let broken, broken.isNew {
             let wasAnomaly = verdict.result == .anomaly
             amend(verdict(on: value, at: time, breaking: broken.limit, isLate: false))
             let start = isAwaited ? nil : vigil?.corrected(time, heard: wall.advanced(byMicroseconds: -waited))

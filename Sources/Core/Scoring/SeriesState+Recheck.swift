@@ -52,7 +52,7 @@ struct Recheck: Hashable, Sendable {
     }
 }
 
-/// Keeps the spans that need a `Replay`.
+/// Keeps the spans that need a `LimitReplay`.
 extension SeriesState {
     /// A shorter step between two readings hides none, because a node tries the owner for longer. In microseconds.
     private static let hidingStepMin: Int64 = 1_000_000
@@ -129,7 +129,7 @@ extension SeriesState {
         let newest = seen.last?.time ?? span.from
         let waited = span.stored.map { now.microseconds(since: $0.moment) >= Self.settleFor } == true
         let settled = isCut ? newest : waited ? span.stored?.receivedAt : nil
-        var replay = Replay(seen, in: span, markAt: settled, of: series, self, models)
+        var replay = LimitReplay(seen, in: span, markAt: settled, of: series, self, models)
         let known = models.limits.limits(of: series)
         let hasMissed = span.missedThrough != nil || seen.contains { $0.result == .unscored }
         let before = limits
@@ -152,6 +152,7 @@ extension SeriesState {
         let faults = replay.faults.filter { fault in
             hasMissed && !reported.contains { $0.model == fault.model && $0.since == fault.limitSince }
         }
+        if span.missedThrough != nil { keepVigil { $0.note(late: faults) } }
         let isDone = span.isBeforeStep ? !isCut : settled >= span.through
         if span.missedThrough ?? .distantFuture <= settled { span.missedThrough = nil }
         // A whole page may have one time.

@@ -2,7 +2,7 @@ package import Telemetry
 
 /// The latest episode of one device in a fleet incident.
 package struct IncidentMember: Hashable, Sendable {
-    package let start: Instant
+    package var start: Instant
     package var end: Instant?
     /// Why it has ended, unless it has recovered.
     package var ending: Ending?
@@ -13,13 +13,18 @@ package struct IncidentMember: Hashable, Sendable {
         (self.start, self.end, self.ending, self.corrections) = (start, end, ending, corrections)
     }
 
-    /// Of two records the later episode counts. Of one episode, the corrected or else later end and the greater ending do.
+    /// Of two records the later episode counts. Of one episode, a correction does, or else the later end and the greater ending.
     package func joined(with other: IncidentMember) -> IncidentMember {
+        if other.corrects(self) { return other }
+        if corrects(other) { return self }
         guard start == other.start else { return other.start > start ? other : self }
-        let ends = [self, other].compactMap { one in one.end.map { (one.corrections, $0) } }
         return IncidentMember(
-            start: start, end: ends.max(by: <)?.1,
-            ending: [ending, other.ending].compactMap(\.self).max(), corrections: max(corrections, other.corrections))
+            start: start, end: [end, other.end].compactMap(\.self).max(),
+            ending: [ending, other.ending].compactMap(\.self).max(), corrections: corrections)
+    }
+
+    private func corrects(_ other: IncidentMember) -> Bool {
+        corrections > other.corrections && end ?? other.start > other.start
     }
 }
 

@@ -43,12 +43,12 @@ struct LateThawTests {
     }
 
     private func thaw(of device: String, until end: Double, isProven: Bool) -> AnomalyEpisode {
-        let plain = AlertBench.episode(device, -600, end)
+        let plain = AlertBench.episode(device, isProven ? -660 : -600, end)
         let limit = AlarmLimit(id: "l", metric: plain.series.metric, low: nil, high: 8)
         var fault = AnomalyEpisode(
             id: plain.id, kind: .anomaly, series: plain.series, start: plain.start, peak: plain.start, end: plain.end,
             score: limit.score(9), value: 9, finding: limit.finding(9), model: limit.model)
-        fault.provenEnd = isProven ? plain.end : nil
+        (fault.limitSince, fault.provenEnd) = (plain.start, isProven ? plain.end : nil)
         return fault
     }
 
@@ -61,9 +61,26 @@ struct LateThawTests {
                 site.store()
             }
         }
-        let end = AlertBench.episode("d", -400).start
-        #expect(site.alarm?.alert.episode.end == end)
-        #expect(site.alarm?.alert.members.values.map(\.end) == Array(repeating: end, count: 30))
+        let (whole, alert) = (AlertBench.episode("d", -660, -400), site.alarm?.alert)
+        #expect(alert?.episode.start == whole.start && alert?.episode.end == whole.end)
+        #expect(alert?.members.values.count { $0.start == whole.start && $0.end == whole.end } == 30)
+    }
+
+    @Test mutating func anIncidentOfDroppedSeriesHasNotRecoveredForTheNextSender() throws {
+        let faults = (0..<30).map { thaw(of: "d\($0)", until: 0, isProven: false).with(end: nil) }
+        site.sender.give(.heard(faults))
+        site.sender.wait(5)
+        site.store()
+        let open = try #require(site.alarm?.alert)
+        site.sender = AlertBench.sender()
+        site.sender.core.names = NameCatalogue().applying(
+            faults.map { NameEntry($0.series.device, .role($0.series.metric), "dropped") })
+        for _ in 0..<60 {
+            site.sender.wait(5)
+            site.sender.answerLook { ($0.alerts, $0.episodes) = ([open], faults) }
+            site.store()
+        }
+        #expect(site.alarm?.ending == .unwatched)
     }
 
     @Test(arguments: [(-400, 0), (-200, 2)] as [(Double, Int)]) mutating func aPastMuteAwaitsTheEnd(
@@ -78,6 +95,18 @@ struct LateThawTests {
             return site.sender.deliverAll()
         }
         #expect(sent.count == messages)
+    }
+
+    @Test(arguments: [6, 100] as [Int64]) mutating func blipsThatSeemedToLastGetTheirEnd(pause: Int64) {
+        site.owner.models.limits = FaultBench(for: 90).models.limits
+        site.owner.hear(4)
+        let end = site.owner.time(ago: 470)
+        for (ago, value) in [(600, 20), (480, 20), (590, 4), (470, 4)] as [(Int64, Double)] {
+            site.owner.hear(value, ago: ago + site.owner.now)
+            pass(pause)
+        }
+        pass(150)
+        #expect(site.alarm?.alert.episode.end == end)
     }
 
     @Test mutating func aRestartDuringTheUploadLosesNoEnd() {

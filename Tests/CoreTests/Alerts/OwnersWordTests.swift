@@ -43,6 +43,25 @@ struct OwnersWordTests {
         #expect(site.alarm?.ending == .unwatched)
     }
 
+    @Test func aWiderLimitEndsItAndTheFormerOneBringsItBack() throws {
+        var site = warmSite()
+        let (narrow, first) = (site.owner.models.limits, try #require(site.alarm?.alert.episode))
+        let wide = LimitIndex([AlarmLimit(id: "l", metric: Metric(unchecked: "t"), low: nil, high: 30)])
+        (site.owner.models.limits, site.sender.core.valueLimits) = (wide, wide)
+        site.owner.wait(30)
+        #expect(try ends(&site, storeShowsEnd: false) && site.alarm?.ending == .unwatched)
+        site.sender.core.valueLimits = narrow
+        site.sender.wait(60)
+        site.sender.answerLook()
+        site.sender.wait(60)
+        site.sender.give(.heard([first.with(id: "live", start: site.sender.time, end: nil)]))
+        let stored = first.with(id: "stored", start: first.start.advanced(byMicroseconds: 2), end: nil)
+        site.sender.answerLook { $0.episodes = [stored] }
+        site.sender.wait(3)
+        site.store()
+        #expect(site.sender.answerPosts().map(\.key.alert) == [first.id])
+    }
+
     @Test(arguments: [true, false], [0, 86_400] as [Int64]) func theOwnerEndsIt(storeShowsEnd: Bool, step: Int64) throws
     {
         var site = warmSite()

@@ -35,6 +35,20 @@ import Testing
         #expect(owner.faults.count == 1)
     }
 
+    @Test func aRestartKeepsTheWordsOfABreach() {
+        var owner = Self.quietDoor(for: 0)
+        owner.hear(9)
+        let rows = owner.slot.takeChanged(atMost: 9).map { row in
+            LatestRow(
+                series: row.series, time: row.time, value: row.value,
+                verdict: Verdict(result: .anomaly, score: row.verdict.score, model: row.verdict.model, isLate: false),
+                lastHeard: row.lastHeard, usualInterval: row.usualInterval, state: row.state)
+        }
+        owner = FaultBench(for: 0, rows: rows)
+        owner.wait(60)
+        #expect(owner.rows.last?.metric.verdict.finding?.bound == 8)
+    }
+
     @Test func aRestartKeepsTheGap() {
         var owner = Self.quietDoor()
         let broken = owner.time(ago: 100)

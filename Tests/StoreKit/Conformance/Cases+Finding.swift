@@ -8,7 +8,7 @@ extension ConformanceCase {
         worse.episode.finding = AlarmLimit(id: "l", metric: worse.episode.series.metric, low: nil, high: 8).finding(9)
         worse.episode.finding.reason = "r"
         let views: [(start: Int64, end: Int64, ending: Ending?, corrections: Int)] = [
-            (1, 5, nil, 0), (1, 4, .deleted, 0), (1, 6, .learned, 0), (1, 3, nil, 1), (1, 6, nil, 0), (7, 8, nil, 0),
+            (1, 5, nil, 0), (1, 4, .deleted, 0), (1, 6, .learned, 0), (0, 3, nil, 1), (1, 6, nil, 0), (7, 8, nil, 0),
         ]
         var joined = incident
         for view in views {

@@ -4,7 +4,7 @@ import Telemetry
 
 /// What limits find in stored readings, so that a `for` also runs across what the owner has missed
 /// (docs/develop/decisions/0042).
-struct Replay {
+struct LimitReplay {
     private(set) var faults: [AnomalyEpisode]
     /// The breaches at the mark, and at the last reading.
     private(set) var atMark: LimitWatch
@@ -12,6 +12,9 @@ struct Replay {
     /// The number of `faults` that are over.
     private var endedCount = 0
     private var newest: HistoryPoint?
+    /// The faults that fewer readings had shown, and whose end is still to come.
+    private var earlier: [AnomalyEpisode]
+    private let isInOrder: Bool
     private let state: SeriesState
     private let series: Series
     private let known: [AlarmLimit]
@@ -22,11 +25,13 @@ struct Replay {
     ) {
         (self.state, self.series, known) = (state, series, models.limits.limits(of: series))
         (faults, atMark, last) = (span.lasting, span.limits, span.limits)
+        isInOrder = !span.isBeforeStep && state.vigil?.timeBeforeStep ?? .distantPast < span.from
+        earlier = state.vigil?.lateFaults.filter { $0.start >= span.from } ?? []
         let (step, measured) = (state.vigil?.timeBeforeStep, withoutPassingErrors(points, models))
         for point in span.withoutReplaced(measured, known) {
             // A clock that went back puts its readings among older ones, which must not interrupt a missed breach.
             if newest?.result == .unscored, last.isBreached, span.mayBeOlder(point, thanStepFrom: step) { continue }
-            take(point, isInOrder: !span.isBeforeStep && step ?? .distantPast < span.from)
+            take(point)
             if point.time <= mark ?? .distantPast { atMark = last }
         }
     }
@@ -42,10 +47,18 @@ struct Replay {
         _ = last.take(newest.value, at: newest.time, until: until, known, usual: state.usual)
     }
 
-    private mutating func take(_ point: HistoryPoint, isInOrder: Bool) {
+    private mutating func take(_ point: HistoryPoint) {
         hold(until: point.time)
         let before = last
         let broken = last.take(point.value, at: point.time, until: point.time, known, usual: state.usual)
+        if !last.isBreached {
+            faults += earlier.filter { old in
+                old.start < point.time && !faults[endedCount...].contains { $0.id == old.id }
+            }
+        }
+        if !last.isBreached || before.isBreached && !last.continues(before) {
+            earlier.removeAll { $0.start < point.time }
+        }
         if endedCount < faults.count, broken == nil || !last.continues(before) {
             // An alarm goes on while the detector objects.
             for index in endedCount..<faults.count
