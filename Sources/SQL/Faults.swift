@@ -6,19 +6,10 @@ extension SQLStore {
     /// Checks tombstones, so that an owner unaware of a device's deletion does not bring its faults back. Every writer
     /// locks rows in the same order.
     package func note(faults: [AnomalyEpisode]) async throws(StoreError) {
-        let sql = """
-            INSERT INTO faults (\(FaultTable.columns))
-            SELECT $1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17
-            WHERE NOT EXISTS (SELECT 1 FROM tombstones WHERE device = $3 AND time >= $5)
-            ON CONFLICT (id) DO UPDATE SET limit_since = excluded.limit_since, score = excluded.score,
-                value = excluded.value, reason = excluded.reason, model = excluded.model,
-                further = excluded.further, finding = excluded.finding, other_since = excluded.other_since, taken = 0
-            WHERE excluded.score > faults.score
-            """
         try await write("writing faults") { connection in
             for one in faults.sorted(by: { $0.id < $1.id }) {
                 try connection.run(
-                    sql,
+                    FaultTable.upsert,
                     [
                         .text(one.id.text), .text(one.kind.rawValue), .text(one.series.device.text),
                         .text(one.series.metric.text), .time(one.start), .time(one.peak), .time(one.limitSince),
@@ -77,6 +68,16 @@ package enum FaultTable {
     static let columns = """
         id, kind, device, metric, start, peak, limit_since, score, value, reason, model, model_version, ending, further,
         finding, other_since, proven_end
+        """
+
+    fileprivate static let upsert = """
+        INSERT INTO faults (\(columns))
+        SELECT $1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17
+        WHERE NOT EXISTS (SELECT 1 FROM tombstones WHERE device = $3 AND time >= $5)
+        ON CONFLICT (id) DO UPDATE SET limit_since = excluded.limit_since, score = excluded.score,
+            value = excluded.value, reason = excluded.reason, model = excluded.model,
+            further = excluded.further, finding = excluded.finding, other_since = excluded.other_since, taken = 0
+        WHERE excluded.score > faults.score
         """
 
     /// Any reading ends a silence. A broken limit ends with one that was scored and is no anomaly.

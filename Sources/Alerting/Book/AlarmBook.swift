@@ -99,11 +99,11 @@ struct AlarmBook: Hashable, Sendable {
 
     /// Adopts a worse reading that the live feed missed and the store shows in a finished part of an alarm.
     mutating func takeLatePeak(of episode: AnomalyEpisode, in line: AlertLine, _ step: inout Step) {
-        // The readings of a clock that went back come to lie in alarms that they are no part of.
-        guard episode.kind == .anomaly, let end = episode.end, end.microseconds(since: step.time) <= ReadingAge.aheadMin
-        else { return }
+        guard let end = episode.endOfPeak(by: step.time) else { return }
         for (index, var entry) in lines[line].enumerated() where episode.score > entry.episode.score {
-            guard entry.isSame(episode), end <= entry.episode.end ?? entry.alert.through else { continue }
+            guard entry.isSame(episode), episode.end != nil || entry.episode.start < end,
+                end <= entry.episode.end ?? entry.alert.through
+            else { continue }
             if lines[line].contains(where: { $0.runsAcross(entry) }) { continue }
             entry.episode = entry.episode.with(peakOf: episode, end: entry.episode.end)
             if entry.isOver, !episode.isWatchedFault {

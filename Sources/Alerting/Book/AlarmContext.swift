@@ -1,3 +1,4 @@
+import Core
 import Ports
 import Telemetry
 
@@ -46,6 +47,16 @@ struct AlarmContext: Hashable, Sendable {
 
     func isPaused(_ alert: Alert, at time: Instant) -> Bool {
         pauses.hold(on: Alarm(alert), isKnown: false, heard: time, at: time) != nil
+    }
+
+    /// An owner that has missed readings records a fault late. If that is in a pause, the fault gets the time when its `for` ran out.
+    func unpaused(_ fault: AnomalyEpisode, at time: Instant) -> AnomalyEpisode {
+        guard isPaused(Alert(fault, fate: .unwanted), at: time),
+            let limit = valueLimits.limits(of: fault.series).first(where: { $0.id == fault.finding.limitID }),
+            let due = fault.limitSince?.advanced(byMicroseconds: limit.patience), due < fault.start
+        else { return fault }
+        let early = fault.with(start: due, end: fault.end)
+        return isPaused(Alert(early, fate: .unwanted), at: time) ? fault : early
     }
 
     /// A node that has no plant yet must not take a limit for removed.

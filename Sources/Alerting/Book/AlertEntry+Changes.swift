@@ -157,9 +157,13 @@ extension AlertEntry {
         guard let end = episode.end, end <= row.time, alert.what == .limit, episode.ending == nil,
             row.verdict.result != .anomaly
         else { return false }
+        // An owner repeats a value whose `for` runs. Without an owner, the `for` of a milder limit runs out unseen.
+        let age = step.moment.microseconds(since: heard)
         return context.valueLimits.limits(of: episode.series).contains {
-            !$0.holds(row.value) && step.moment.microseconds(since: heard) < $0.patience + context.limits.standsFor
-                && ($0.id == (lastBreach ?? episode.finding).limitID || $0.finding(row.value).side != episode.limitSide)
+            !$0.holds(row.value) && age < $0.patience + context.limits.standsFor
+                && ($0.id == (lastBreach ?? episode.finding).limitID || $0.finding(row.value).side != episode.limitSide
+                    || (age > 2 * SlotCore.roundEvery
+                        && step.time.microseconds(since: episode.limitSince ?? alert.through) >= $0.patience))
         }
     }
 

@@ -217,6 +217,14 @@ struct HeldEpisode: Hashable, Sendable {
 extension AnomalyEpisode {
     func isBefore(_ other: AnomalyEpisode) -> Bool { (start, id) < (other.start, other.id) }
 
+    /// The time that an alarm must reach to have this anomaly's worst reading. An owner's record counts only with that, because
+    /// the store gives it no end if a fault on the other side follows.
+    /// - Returns: nil for a time ahead. The readings of a clock that went back lie in alarms that they are no part of.
+    func endOfPeak(by now: Instant) -> Instant? {
+        let time = limitSince == nil ? end : peak.advanced(byMicroseconds: 1)
+        return time.flatMap { kind == .anomaly && $0.microseconds(since: now) <= ReadingAge.aheadMin ? $0 : nil }
+    }
+
     /// Whether a receiver that has heard one of two faults would be told of the other as worse.
     func differs(from other: AnomalyEpisode, _ limits: AlertLimits) -> Bool {
         model != other.model || isWorse(than: other.value, times: limits.worseTimes)

@@ -81,7 +81,10 @@ enum FeedIntake {
         for entry in entries
         where !entry.isOver && entry.episode.isOnOtherSide(of: episode) && !entry.stands(at: step.moment, book.limits) {
             let through = entry.alert.through
-            guard step.time.microseconds(since: through) > book.limits.standsFor else { continue }
+            // A feed that lags repeats a fault from before one that the store has just shown.
+            let isStale =
+                episode.peak < through && step.moment.microseconds(since: entry.knownSince) <= book.limits.standsFor
+            guard step.time.microseconds(since: through) > book.limits.standsFor, !isStale else { continue }
             let end = max(episode.start, episode.peak, through.advanced(byMicroseconds: 1))
             book.hear(entry.episode.with(start: through, end: end), .live, &step)
         }

@@ -97,9 +97,8 @@ struct OwnersWord {
     {
         guard episode.kind == .anomaly else { return presence(for: episode, condition) == .ended }
         let row = condition.row.metric
-        guard episode.isWatchedFault, row.verdict.priority != nil, condition.series != .ended else {
-            return condition.series == .ended
-        }
+        if condition.series == .ended { return true }
+        guard episode.isWatchedFault, row.verdict.result == .anomaly, row.verdict.priority != nil else { return false }
         return context.isUnguarded(episode.series)
             || (condition.breachedSince == nil && context.holdsLimits(condition.row))
     }

@@ -113,9 +113,10 @@ struct StoreIntake {
                 continue
             }
             beginIfCovered(fault, &book, &step)
-            hear(fault, .store, &book, &step)
-            extendAlarm(backTo: fault, &book, &step)
-            book.admit(fault, &step)
+            let dated = book.context.unpaused(fault, at: step.time)
+            hear(dated, .store, &book, &step)
+            extendAlarm(backTo: dated, &book, &step)
+            book.admit(dated, &step)
             noteBeginning(of: fault, &book, &step)
             // A fault whose end is not stored yet only seems to reach into the later alarms of its series.
             let alarms = book.lines[AlertLine(fault)].filter {

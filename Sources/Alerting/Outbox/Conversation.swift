@@ -72,10 +72,13 @@ package struct Conversation: Hashable, Sendable {
     }
 
     /// Whether the receiver last heard of an end before this fault, or never of a limit or of its priority.
-    func lacks(_ fault: AnomalyEpisode) -> Bool {
+    /// Nil if it has heard nothing.
+    func lacks(_ fault: AnomalyEpisode) -> Bool? {
+        guard !messages.isEmpty else { return nil }
+        let starts = messages.filter { !$0.key.event.isEnd }
         if let lastWord, lastWord.key.event.isEnd, lastWord.created < fault.start { return true }
-        if fault.what == .limit, !messages.isEmpty, !messages.contains(where: \.isOfLimit) { return true }
-        return messages.filter { !$0.key.event.isEnd }.compactMap(\.priority).max() ?? .high < fault.finding.priority
+        if fault.what == .limit, !starts.isEmpty, !starts.contains(where: \.isOfLimit) { return true }
+        return starts.compactMap(\.priority).max() ?? .high < fault.finding.priority
             ?? .low
     }
 

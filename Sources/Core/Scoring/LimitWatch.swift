@@ -95,6 +95,8 @@ extension LimitWatch {
     /// The earliest start of a breach whose `for` still runs.
     var waitingSince: Instant? { breaches.lazy.filter { !$0.isTold }.map(\.since).min() }
 
+    var isTold: Bool { breaches.contains(where: \.isTold) }
+
     func continues(_ earlier: LimitWatch) -> Bool { runs.contains(where: earlier.runs.contains) }
 
     func begun(by time: Instant) -> LimitWatch { LimitWatch(breaches: breaches.filter { $0.since <= time }) }

@@ -184,7 +184,8 @@ extension SeriesState {
         var marks: [(Mark, Instant?)] = [
             (.step, isBehindStep ? vigil.timeBeforeStep : nil), (.tie, vigil.isTied ? .epoch : nil),
         ]
-        marks += vigil.rechecks.reversed().map {
+        // The next owner would take a fault that was told before the step for a new one.
+        marks += vigil.rechecks.filter { !$0.isBeforeStep || !$0.limits.isTold }.reversed().map {
             (
                 $0.isBeforeStep ? .beforeStep : $0.missedThrough == nil ? .gap : .missed,
                 min($0.from, $0.limits.waitingSince ?? .distantFuture)

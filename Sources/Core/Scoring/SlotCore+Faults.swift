@@ -27,6 +27,14 @@ struct FaultWatch: Hashable, Sendable {
     var roundAt: Moment?
     var forecasts: [Forecast] = []
 
+    /// - Returns: Whether the check is a round.
+    fileprivate mutating func beginCheck(_ now: Moment) -> Bool {
+        let isRound = roundAt.map { now.microseconds(since: $0) >= SlotCore.roundEvery } ?? true
+        if isRound { (roundAt, forecasts) = (now, []) }
+        dueAt = (roundAt ?? now).advanced(byMicroseconds: SlotCore.roundEvery)
+        return isRound
+    }
+
     mutating func take(_ watched: SeriesState.Watched) {
         if let due = watched.due { dueAt = min(dueAt, due) }
         // The readings of a fault that finds no room are still marked, and alarms also come from those.
@@ -80,9 +88,7 @@ extension SlotCore {
     ) -> FaultNews {
         if holder == .me, faults.dueAt <= now, watch.caughtUpAt <= now, let limits, var open = takeOpen() {
             let sinceRound = faults.roundAt.map { watch.listened(from: $0, until: now) }
-            let round = faults.roundAt.map { now.microseconds(since: $0) >= Self.roundEvery } ?? true
-            if round { (faults.roundAt, faults.forecasts) = (now, []) }
-            faults.dueAt = (faults.roundAt ?? now).advanced(byMicroseconds: Self.roundEvery)
+            let round = faults.beginCheck(now)
             var (silent, hearings) = (Set<DeviceID>(), Hearings())
             for number in open.series.indices {
                 let name = open.series.series(at: number)
@@ -96,7 +102,7 @@ extension SlotCore {
                 }
                 if round, !known.isEmpty, open.series[name]?.isSilenceNoticed == true { silent.insert(name.device) }
             }
-            faults.news.rows += silent.filter { !lookout.isAhead(of: $0) }.flatMap { open.silentRows(of: $0, names) }
+            faults.news.rows += open.silentRows(of: silent.filter { !lookout.isAhead(of: $0) }, names)
             faults.news.rows.sort { $0.series < $1.series }
             faults.dueAt = max(faults.dueAt, now.advanced(byMicroseconds: Self.checkEvery))
             state = .open(open)
@@ -156,9 +162,11 @@ extension SlotCore {
 }
 
 extension SlotCore.Open {
-    /// The rows that say that a device is silent as a whole.
-    fileprivate func silentRows(of device: DeviceID, _ names: NameCatalogue) -> [LiveReading] {
-        series.metrics(of: device).compactMap { series.silentRow(of: Series(device: device, metric: $0), names) }
+    /// The rows that say that devices are silent as a whole.
+    fileprivate func silentRows(of devices: Set<DeviceID>, _ names: NameCatalogue) -> [LiveReading] {
+        devices.flatMap { device in
+            series.metrics(of: device).compactMap { series.silentRow(of: Series(device: device, metric: $0), names) }
+        }
     }
 }
 

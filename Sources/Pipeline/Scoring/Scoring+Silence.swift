@@ -48,8 +48,7 @@ extension Scoring {
                 metadata: ["kept": "\(SilenceLog.endedMax)"])
         }
         guard end.end == end.start, feed.isWatched(clock.moment) else { return }
-        guard let state = slot(of: end.series.device).series?[end.series], let time = state.time else { return }
-        feed.note(heardAgain: LiveReading(state, of: end.series, at: time, isSilent: false))
+        feed.note(end, in: slot(of: end.series.device))
     }
 
     /// Writes buffered silences to the store. Any that it does not accept are retried in the next flush.
@@ -62,6 +61,11 @@ extension Scoring {
 }
 
 extension LiveFeed {
+    fileprivate mutating func note(_ end: SilenceEnd, in slot: SlotCore) {
+        guard let state = slot.series?[end.series], let time = state.time else { return }
+        note(heardAgain: LiveReading(state, of: end.series, at: time, isSilent: false))
+    }
+
     fileprivate mutating func note(_ silence: Silence, in slot: SlotCore, _ names: NameCatalogue) {
         for metric in slot.metrics(of: silence.series.device) {
             let series = Series(device: silence.series.device, metric: metric)

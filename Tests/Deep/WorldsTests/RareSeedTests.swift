@@ -49,9 +49,23 @@ import Testing
         952_126, 952_247, 952_408, 953_507, 954_067, 955_166, 955_488, 956_162, 957_419, 958_708, 958_924, 959_746,
         959_766, 960_064, 960_133, 961_585, 964_890, 965_046, 967_072, 967_284, 968_758, 969_466, 969_923, 972_399,
         973_199, 973_719, 977_226, 977_398, 978_439, 979_460, 982_966, 984_746, 988_578, 996_419, 997_293, 998_121,
-        1_000_483, 1_000_497,
+        1_000_483, 1_000_497, 998_818, 1_011_143, 1_021_102, 1_023_778, 1_028_943, 1_029_046, 1_029_893, 1_040_973,
+        1_042_404, 1_043_365, 1_046_419, 1_048_365, 1_050_065,
     ])
     func theOrderOfTheStoreMisleadsNoAlarm(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
+
+    /// A backlog meets planned work, a night, a seen alarm, a swing or a feed that lags.
+    @Test(arguments: [1_030_525, 1_043_603, 1_044_821, 1_048_788, 1_050_152, 1_052_815, 1_052_847])
+    func aLateFaultReachesEveryReceiver(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
+
+    @Test(arguments: [1_020_091, 1_020_754, 1_031_666])
+    func aHighAlarmThatIsBackGoesFirst(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
+
+    /// A night ends, a device is back from a silence, or an owner dies.
+    @Test(arguments: [1_027_735, 1_033_245, 1_054_248])
+    func aWaitRunsOn(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
+
+    @Test func aFormerAddressUndoesNoAcknowledgement() { expectNoFinding(in: OracleWorld(seed: 1_046_590)) }
 
     @Test(arguments: [930_610, 930_954, 931_270, 932_826])
     func eachFaultOfABacklogIsListedAndTold(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
