@@ -67,16 +67,20 @@ extension SQLDialect {
     }
 
     /// The addition of a time that may be missing.
-    package func addition(ofTime column: String, to table: String) -> (table: String, column: String, script: String) {
+    private func addition(ofTime column: String, to table: String) -> (table: String, column: String, script: String) {
         (table, column, "ALTER TABLE \(table) ADD COLUMN \(column) \(timeType);")
     }
 
-    package var endColumns: (table: String, column: String, script: String) {
-        let script = """
-            ALTER TABLE alerts ADD COLUMN corrections bigint NOT NULL DEFAULT 0;
-            ALTER TABLE incident_members ADD COLUMN corrections bigint NOT NULL DEFAULT 0;
-            ALTER TABLE faults ADD COLUMN proven_end \(timeType);
-            """
-        return ("faults", "proven_end", script)
+    private func addition(ofCount column: String, to table: String) -> (table: String, column: String, script: String) {
+        (table, column, "ALTER TABLE \(table) ADD COLUMN \(column) bigint NOT NULL DEFAULT 0;")
+    }
+
+    /// The additions that both stores need for late faults.
+    package var lateColumns: [(table: String, column: String, script: String)] {
+        [
+            addition(ofTime: "other_since", to: "faults"), addition(ofTime: "deferred_start", to: "alerts"),
+            addition(ofTime: "proven_end", to: "faults"), addition(ofCount: "corrections", to: "alerts"),
+            addition(ofCount: "corrections", to: "incident_members"),
+        ]
     }
 }

@@ -252,7 +252,8 @@ enum SQLiteMigrations {
 
     /// Backward-compatible changes, each detected by the last column that it adds. They keep the schema version,
     /// because the previous release refuses a newer one and shares the store during a rolling upgrade.
-    static let additions: [(table: String, column: String, script: String)] = [
+    static let additions = firstAdditions + SQLDialect.sqlite.lateColumns
+    private static let firstAdditions: [(table: String, column: String, script: String)] = [
         SQLDialect.sqlite.nameTables,
         (
             "alerts", "shelved_until",
@@ -293,8 +294,7 @@ enum SQLiteMigrations {
         MemberTable.addition(.sqlite), StoreProof.addition(.sqlite), ImportTable.addition(.sqlite),
         PlantSchema.addition(.sqlite), SQLDialect.sqlite.turnColumns, ActTable.addition(.sqlite),
         SQLDialect.sqlite.receiptColumns, SQLDialect.sqlite.findingColumns, MemberTable.endings,
-        SQLDialect.sqlite.addition(ofTime: "other_since", to: "faults"),
-        SQLDialect.sqlite.addition(ofTime: "deferred_start", to: "alerts"), UnscoredTable.addition,
-        ImportClaims.addition(.sqlite), BackdatedTable.addition, SQLDialect.sqlite.endColumns,
+        UnscoredTable.addition,
+        ImportClaims.addition(.sqlite), BackdatedTable.addition,
     ]
 }

@@ -251,7 +251,8 @@ enum PostgresMigrations {
 
     /// Backward-compatible changes, each detected by a column that it adds. They keep the schema version, because the
     /// previous release refuses a newer one and shares the store during a rolling upgrade.
-    static let additions: [(table: String, column: String, script: String)] = [
+    static let additions = firstAdditions + SQLDialect.postgres.lateColumns
+    private static let firstAdditions: [(table: String, column: String, script: String)] = [
         SQLDialect.postgres.nameTables,
         (
             "alerts", "shelved_until",
@@ -287,9 +288,7 @@ enum PostgresMigrations {
         ImportTable.addition(.postgres), PlantSchema.addition(.postgres), SQLDialect.postgres.turnColumns,
         ActTable.addition(.postgres), SQLDialect.postgres.receiptColumns,
         SQLDialect.postgres.findingColumns, MemberTable.endings,
-        SQLDialect.postgres.addition(ofTime: "other_since", to: "faults"),
-        SQLDialect.postgres.addition(ofTime: "deferred_start", to: "alerts"),
         UnscoredTable.addition, ImportClaims.addition(.postgres), BackdatedTable.addition,
-        SQLDialect.postgres.endColumns,
+
     ]
 }
