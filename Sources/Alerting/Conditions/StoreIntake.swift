@@ -128,10 +128,17 @@ struct StoreIntake {
             }
             if !alarms.isEmpty, isWritten { step.changes.append(.taken(fault)) }
         }
-        // Of several ends of one breach, the earliest rests on the most readings.
-        for fault in look.faults.filter({ $0.provenEnd != nil }).sorted(by: { $1.end ?? .epoch < $0.end ?? .epoch }) {
+        correctEnds(&book, &step)
+    }
+
+    /// Of several ends of one breach, the earliest rests on the most readings. So a record that was taken before can only
+    /// shorten an alarm, as one that was still open then, or that a new sender has rebuilt from verdicts.
+    private func correctEnds(_ book: inout AlarmBook, _ step: inout Step) {
+        let (new, proven) = (Set(look.faults.map(\.id)), (look.faults + look.episodes).filter { $0.provenEnd != nil })
+        for fault in proven.sorted(by: { $1.end ?? .epoch < $0.end ?? .epoch }) {
             let line = book.lines[AlertLine(fault)]
-            for (index, var entry) in line.enumerated() {
+            for (index, var entry) in line.enumerated()
+            where new.contains(fault.id) || fault.end ?? .epoch < entry.episode.end ?? .epoch {
                 guard entry.correctEnd(by: fault, among: line) else { continue }
                 book.editIncidents { incidents, _, _ in incidents.correct(entry, from: line[index].episode.end) }
                 book.keep(entry, at: index, &step)

@@ -109,6 +109,18 @@ struct LateThawTests {
         #expect(site.alarm?.alert.episode.end == end)
     }
 
+    @Test mutating func aRecordThatWasTakenStillShortensAnAlarm() {
+        let proven = thaw(of: "d", until: -400, isProven: true)
+        for episodes in [[proven.with(end: site.sender.time)], [proven], []] {
+            site.sender.answerLook()
+            site.sender.wait(31)
+            site.sender.answerLook { $0.episodes = episodes }
+            site.sender.wait(3)
+            site.store()
+        }
+        #expect(site.alarm?.alert.episode.end == proven.end)
+    }
+
     @Test mutating func aRestartDuringTheUploadLosesNoEnd() {
         site.owner.models.limits = FaultBench(for: 0).models.limits
         site.owner.hear(4)
