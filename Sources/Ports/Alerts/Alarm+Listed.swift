@@ -100,7 +100,7 @@ extension Alarm {
         // Of two ended rows the later end counts, whichever seems to have returned last.
         if isOver, other.isOver {
             twin.through = max(alert.through, twin.through)
-            alarm.alert.through = twin.through
+            (alarm.alert.through, twin.corrections) = (twin.through, alert.corrections)
         }
         alarm.alert = alarm.alert.joined(with: twin)
         for seen in [acknowledgement, other.acknowledgement].compactMap(\.self).sorted(by: { $0.at < $1.at }) {

@@ -30,9 +30,14 @@ extension Alert {
     }
 
     /// The later start of a breach. That of an earlier occurrence does not count if it lies after the alarm's return,
-    /// because it then dates from before the clock went back.
+    /// because it then dates from before the clock went back. Nor does one that late readings have corrected.
     package func limitSince(joining other: Alert) -> Instant? {
-        [(self, other), (other, self)].compactMap { one, next in
+        if through == other.through, corrections != other.corrections,
+            let corrected = (corrections > other.corrections ? self : other).episode.limitSince
+        {
+            return corrected
+        }
+        return [(self, other), (other, self)].compactMap { one, next in
             one.episode.limitSince.flatMap { one.through < next.through && $0 > next.through ? nil : $0 }
         }.max()
     }

@@ -108,6 +108,7 @@ extension ConformanceCase {
                 view.episode.ending = end == nil ? nil : [nil, .learned, .unwatched][random.draw(below: 3)]
                 let times = (0..<2).map { _ in Make.time(Int64(random.draw(below: 3))) }
                 if random.draw(below: 2) == 0 { view.news = Alert.News(start: times[0], heard: times[1]) }
+                view.episode.limitSince = view.devices == 1 ? nil : times[1]
                 (view.deferred, view.corrections) = (view.times == 3 ? times[0] : nil, random.draw(below: 2))
                 try await record(store, view)
                 let new = joined?.joined(with: view) ?? view
