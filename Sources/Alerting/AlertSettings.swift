@@ -119,6 +119,8 @@ package struct AlertLimits: Hashable, Sendable {
     package var standsFor = 3 * SlotCore.roundEvery
     /// How far the live feed may be behind the store.
     package var feedLagMax: Int64 = 5_000_000
+    /// How long the end of a late fault waits for its owner to check the stored readings. That takes three rounds.
+    package var proofAwaitedFor = 4 * SlotCore.roundEvery
     /// The share of active devices whose joint silence has high priority.
     package var urgentSilenceShare = 0.3
 

@@ -21,6 +21,9 @@ extension SQLStore {
                 try connection.run(
                     "UPDATE faults SET proven_end = $2, taken = 0 WHERE id = $1 AND coalesce(proven_end > $2, true)",
                     [.text(one.id.text), .time(end)])
+                try connection.run(
+                    "UPDATE faults SET limit_since = $2, taken = 0 WHERE id = $1 AND limit_since <> $2 AND model = $3",
+                    [.text(one.id.text), .time(one.limitSince), .text(one.model.name)])
             }
         }
     }
@@ -51,8 +54,10 @@ extension SQLStore {
         try await write("marking faults") { connection in
             for one in faults.sorted(by: { $0.id < $1.id }) {
                 try connection.run(
-                    "UPDATE faults SET taken = 1 WHERE id = $1 AND score <= $2 AND (proven_end IS NULL OR proven_end = $3)",
-                    [.text(one.id.text), .double(one.score), .time(one.provenEnd)])
+                    """
+                    UPDATE faults SET taken = 1 WHERE id = $1 AND score <= $2
+                        AND (proven_end IS NULL OR (proven_end = $3 AND coalesce(limit_since = $4, true)))
+                    """, [.text(one.id.text), .double(one.score), .time(one.provenEnd), .time(one.limitSince)])
             }
             try connection.run(
                 """

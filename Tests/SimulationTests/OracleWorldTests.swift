@@ -6,6 +6,10 @@ import Testing
     /// A second run of this seed must tell the same story, although its reasons are garbled.
     private static let replayed: UInt64 = 2
 
+    @Test func anUploadInAnyOrderGivesTheSameAlarms() {
+        for seed in Depth.seeds(quick: 3, deep: 200) { #expect(UploadWorld(seed: seed).findings == [], "seed \(seed)") }
+    }
+
     @Test func everyFaultReachesAPersonOrItsAlarmSaysWhyNot() {
         var duties = 0
         for seed in Depth.seeds(quick: 4, deep: 40) {

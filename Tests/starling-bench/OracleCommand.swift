@@ -26,11 +26,22 @@ struct OracleCommand: ParsableCommand {
     @Flag(help: "Leave out shelving, planned work, forecasts, peers and digests.")
     var narrow = false
 
+    @Flag(help: "Upload past thaws in many orders instead, and compare the alarm list with them.")
+    var uploads = false
+
     @Flag(help: "Print each reading, alarm and message.")
     var story = false
 
     func run() throws {
         var tally = SeedTally()
+        if uploads {
+            for seed in try SeedRange.parse(seeds) {
+                let world = UploadWorld(seed: seed, isTelling: story)
+                for line in world.story where story { print(line) }
+                tally.add(seed, problem: world.findings.first)
+            }
+            return try tally.finish([:])
+        }
         var (faults, alarms, messages) = (0, 0, 0)
         for seed in try SeedRange.parse(seeds) {
             let world = OracleWorld(seed: seed, isWide: !narrow, fault: fault, isTelling: story)

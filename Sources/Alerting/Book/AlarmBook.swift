@@ -61,7 +61,7 @@ struct AlarmBook: Hashable, Sendable {
         let isTaken = taken[heard.id].map { $0 != heard.series } == true
         let episode = isTaken ? heard.with(id: heard.id.with("other"), end: heard.end) : heard
         var entry = AlertEntry(new, .held, touched: step.moment)
-        (entry.episode, entry.isApart) = (episode, isApart)
+        (entry.episode, entry.isApart, entry.isFromStore) = (episode, isApart, source != .live)
         lines.explain(&entry)
         entry.alert.priority = max(new.priority, context.priority(of: entry, at: step.time))
         if context.isPaused(entry.alert, at: step.time) {
@@ -220,7 +220,7 @@ struct AlarmBook: Hashable, Sendable {
         if entry.fate == .muted, context.pauses.owes(entry) { entry.alert.deferred = entry.alert.through }
         entry.take(entries[index], step)
         lines.remove(at: index, in: line)
-        keep(entry, at: old < index ? old : old - 1, isNews: !entries[old].isSame(entries[index].episode), &step)
+        keep(entry, at: old < index ? old : old - 1, isNews: !entries[old].isOne(with: entries[index]), &step)
         return true
     }
 

@@ -63,7 +63,7 @@ struct AlarmContext: Hashable, Sendable {
     func isUnguarded(_ series: Series) -> Bool { knowsLimits && valueLimits.limits(of: series).isEmpty }
 
     func holdsLimits(_ row: LiveReading) -> Bool {
-        knowsLimits && valueLimits.limits(of: row.series).allSatisfy { $0.holds(row.metric.value) }
+        knowsLimits && !valueLimits.limits(of: row.series).areBroken(by: row.metric.value)
     }
 
     /// Whether it breaks a limit, or is the silence of something that has one.

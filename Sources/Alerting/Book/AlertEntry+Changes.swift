@@ -9,7 +9,8 @@ extension AlertEntry {
         let limits = context.limits
         guard !isVoid, !new.isApart, episode.ending != .deleted else { return false }
         // Another sender has reported it in the meantime.
-        if isSame(new.episode) { return true }
+        if isOne(with: new) { return true }
+        if isFar(from: new.episode, seenThrough: new.seenThrough) { return false }
         if let end = episode.end, new.episode.start >= end {
             return !episode.isOnOtherSide(of: new.episode) && new.episode.begins(within: limits.sameWithin, after: end)
                 && !new.episode.isMuchWorse(than: knownScore ?? episode.score, by: limits.worseBy)
@@ -30,7 +31,8 @@ extension AlertEntry {
     /// Whether `new` is an alarm of its own that began after this one had ended, and is active. If it was active under an
     /// earlier sender, that one may have told of this one's end.
     func isReplaced(by new: AlertEntry, _ context: AlarmContext) -> Bool {
-        (!new.isOver || new.episode.start < context.sendingSince) && episode.end.map { $0 <= new.episode.start } == true
+        (!new.isOver || (new.episode.start < context.sendingSince && !isFar(from: new.episode)))
+            && episode.end.map { $0 <= new.episode.start } == true
             && !isContinued(by: new, context)
     }
 
@@ -44,10 +46,14 @@ extension AlertEntry {
         touched = step.moment
         missingSince = nil
         standing = new.standing ?? standing
+        recordedThrough = max(recordedThrough, new.recordedThrough)
         // In a backlog, the record of a further fault comes before the return that it belongs to.
         let isFurther = alert.news.map { new.alert.through < $0.start && $0.start <= step.time } == true
         if !isFurther { episode.limitSince = alert.limitSince(joining: new.alert) }
-        if isSame(new.episode) {
+        if isOne(with: new) {
+            if new.isOver, new.episode.limitSince != nil, new.episode.start < episode.start {
+                episode = episode.with(start: new.episode.start, end: episode.end)
+            }
             // A sender that subscribed late sees a later start for the same episode.
             if !isPast(new.episode), let end = new.episode.end {
                 episode = episode.with(end: max(end, episode.end ?? end))
@@ -57,7 +63,7 @@ extension AlertEntry {
         }
         let isLater = new.alert.through > alert.through
         if isLater {
-            (before, knownSince) = (alert, new.knownSince)
+            (before, knownSince, settlesAt) = (alert, new.knownSince, new.settlesAt)
             if new.episode.limitSide != nil { lastBreach = new.lastBreach ?? new.episode.finding }
             episode.ending = new.episode.ending
             if new.episode.namesState, new.episode.value != (present ?? episode).value {
@@ -167,17 +173,22 @@ extension AlertEntry {
         }
     }
 
-    /// Takes the end that an owner has found among late or unscored readings.
-    /// - Returns: Whether it is another end for the last breach of this alarm.
-    mutating func correctEnd(by fault: AnomalyEpisode, among line: [AlertEntry]) -> Bool {
-        guard let end = fault.provenEnd, let old = episode.end, end != old, episode.ending == nil,
+    /// Takes the times that an owner has found among late or unscored readings.
+    /// - Returns: Whether they are other times for the last breach of this alarm.
+    mutating func correct(by fault: AnomalyEpisode, among line: [AlertEntry]) -> Bool {
+        guard var end = fault.provenEnd, let old = episode.end, episode.ending == nil || episode.ending == .swung,
             episode.isWatchedFault,
-            isSame(fault), max(alert.through, episode.peak, episode.limitSince ?? .distantPast) < end,
+            isSame(fault), seenThrough < end,
             // A limit that was changed since says nothing about the past.
-            fault.finding.limitID != episode.finding.limitID || fault.finding.bound == episode.finding.bound,
-            !line.contains(where: { old <= $0.episode.start && $0.episode.start < end })
+            fault.finding.limitID != episode.finding.limitID || fault.finding.bound == episode.finding.bound
         else { return false }
-        (episode.end, alert.corrections) = (end, min(alert.corrections, .max - 1) + 1)
+        if (isProven && old < end) || line.contains(where: { old <= $0.episode.start && $0.episode.start < end }) {
+            end = old
+        }
+        let since = fault.model == episode.model ? fault.limitSince : episode.limitSince
+        provenEnd = end
+        guard end != old || since != episode.limitSince else { return false }
+        (episode.end, episode.limitSince, alert.corrections) = (end, since, min(alert.corrections, .max - 1) + 1)
         return true
     }
 

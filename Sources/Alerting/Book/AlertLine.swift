@@ -100,6 +100,14 @@ struct AlertEntry: Hashable, Sendable {
     /// If an earlier sender began the alarm: its `through` when this one took it up.
     var restoredThrough: Instant?
     var falseEnd: FalseEnd?
+    /// The latest of the owner's records that are part of the alarm.
+    var recordedThrough = Instant.distantPast
+    /// Whether a poll brought the fault, and not the live feed.
+    var isFromStore = false
+    /// The last end that an owner has proved.
+    var provenEnd: Instant?
+    /// Until when the rest of an upload may still change the end.
+    var settlesAt = Moment(microseconds: .min)
     /// Since when the live readings are beyond a limit on the other side.
     var oppositeSince: Instant?
     /// The finding of the newest reading that has broken a bound.
@@ -114,6 +122,7 @@ struct AlertEntry: Hashable, Sendable {
         self.fate = fate
         self.touched = touched
         knownSince = touched
+        provenEnd = alert.corrections > 0 ? alert.episode.end : nil
         hasSeveralReadings = alert.episode.hasSeveralReadings
     }
 
@@ -121,6 +130,7 @@ struct AlertEntry: Hashable, Sendable {
         get { alert.episode }
         set { alert.episode = newValue }
     }
+    var isProven: Bool { isOver && episode.end == provenEnd }
     var isRestored: Bool { restoredThrough != nil }
     var isOver: Bool { episode.end != nil }
     /// Whether this is a zero-length silence, cancelled by a late reading.
@@ -143,6 +153,7 @@ struct AlertEntry: Hashable, Sendable {
 
     /// The microseconds until the end may be told. One that is dated ahead counts from when the sender heard of it.
     func rest(ofOffDelay delay: Int64, _ step: Step) -> Int64 {
+        guard settlesAt <= step.moment else { return settlesAt.microseconds(since: step.moment) }
         guard !alert.hasBeenOver(for: delay, at: step.time) else { return 0 }
         return delay
             - max(step.time.microseconds(since: episode.end ?? step.time), step.moment.microseconds(since: touched))
@@ -190,11 +201,27 @@ struct AlertEntry: Hashable, Sendable {
     }
 
     /// Whether `other` is the same episode, seen later or by another source.
-    func isSame(_ other: AnomalyEpisode) -> Bool {
-        if episode.id == other.id || episode.start == other.start { return true }
+    func isSame(_ other: AnomalyEpisode, seenThrough: Instant = .distantPast) -> Bool {
+        if episode.id == other.id { return true }
+        if episode.start == other.start { return !episode.isOnOtherSide(of: other) }
         return other.start < (episode.end ?? .distantFuture) && episode.start < (other.end ?? .distantFuture)
-            && !episode.isOnOtherSide(of: other)
+            && !episode.isOnOtherSide(of: other) && !isFar(from: other, seenThrough: seenThrough)
     }
+
+    /// Like `isSame`, with all that is known of the other's readings.
+    func isOne(with new: AlertEntry) -> Bool { isSame(new.episode, seenThrough: new.seenThrough) }
+
+    /// Whether only an end joins this alarm and a recorded fault, and their known readings are too far apart for one alarm.
+    /// Late readings may yet move that end, and rows cannot be divided. The list shows the two as one for as long as they meet.
+    func isFar(from other: AnomalyEpisode, seenThrough: Instant = .distantPast) -> Bool {
+        guard other.limitSince != nil, other.end != nil, episode.isWatchedFault else { return false }
+        return episode.start.microseconds(since: max(other.peak, seenThrough)) >= AnomalyEpisode.sameWithin
+            || (isOver && (isFromStore || isRestored) && episode.limitSince != nil
+                && other.start.microseconds(since: self.seenThrough) >= AnomalyEpisode.sameWithin)
+    }
+
+    /// The time of the last reading that is known to be part of the fault.
+    var seenThrough: Instant { max(alert.through, episode.peak, episode.limitSince ?? .distantPast, recordedThrough) }
 }
 
 /// The source of an episode.

@@ -55,12 +55,12 @@ struct OwnersWord {
     }
 
     /// Whether the episode is no news, and seems to last only because its end came after the clock went back.
-    func isBygone(_ episode: AnomalyEpisode, in book: AlarmBook) -> Bool {
+    func isBygone(_ episode: AnomalyEpisode, isUntaken: Bool, in book: AlarmBook) -> Bool {
         guard episode.end == nil, let condition = conditions.all[episode.series], condition.isBehind,
             condition.row.metric.time < episode.start
         else { return false }
         guard episode.kind == .anomaly else { return !episode.isSilenceOfSeries && condition.device == .reporting }
-        return episode.isWatchedFault && episode.limitSince == nil
+        return episode.isWatchedFault && !isUntaken
             && (condition.breachedSince == nil || book.context.isOnOtherSide(condition.row.metric.value, of: episode))
             && book.lines[AlertLine(episode)].contains { $0.isOver && $0.episode.start <= episode.start }
     }

@@ -12,6 +12,8 @@ struct StoreIntake {
         for turn in look.episodes + look.faults + look.followed.sorted(by: { $0.key < $1.key }).flatMap(\.value)
         where turn.ending != nil { FeedIntake.take(turn: turn, &book, &step) }
         guard watch.hasRestored else { return }
+        // The records after an end that was too early are no return of its alarm.
+        FaultRecords.correctEnds(by: look, &book, &step)
         guard look.request.isFull else { return takeFaults(&book, &step) }
         // Do this first, so that incident members are not mistaken for separate episodes.
         for (id, episodes) in look.followed.sorted(by: { $0.key < $1.key }) {
@@ -36,12 +38,25 @@ struct StoreIntake {
     }
 
     private func hear(
-        _ episode: AnomalyEpisode, _ source: EpisodeSource = .store, _ book: inout AlarmBook, _ step: inout Step
+        _ episode: AnomalyEpisode, _ source: EpisodeSource = .store, isUntaken: Bool = false, _ book: inout AlarmBook,
+        _ step: inout Step
     ) {
         guard episode.ending == nil, !word.awaits(episode) else { return }
         let line = AlertLine(episode)
-        if word.isBygone(episode, in: book) { return }
+        if word.isBygone(episode, isUntaken: isUntaken, in: book) { return }
+        // A new sender does not know how far the records of an alarm have reached.
+        if !isUntaken, book.lines[line].contains(where: { $0.isFar(from: episode) && $0.episode.overlaps(episode) }) {
+            return
+        }
         var episode = word.lasts(episode) ? episode.with(end: nil) : episode
+        // Each part of an upload takes its own first reading for the start of the breach.
+        if let since = episode.limitSince, episode.end != nil,
+            let known = book.lines[line].first(where: {
+                $0.isProven && !$0.endsInFuture(step.time) && $0.episode.model == episode.model && $0.isSame(episode)
+            })
+        {
+            episode.limitSince = min(since, known.episode.limitSince ?? since)
+        }
         // Readings from before the clock went back end no present fault, and repeat none before their time.
         if episode.isWatchedFault || book.lines[line].contains(where: \.episode.isWatchedFault) {
             let (soon, far) = (ReadingAge.aheadMin, Alert.aheadMax)
@@ -112,12 +127,13 @@ struct StoreIntake {
                 step.changes.append(.taken(fault))
                 continue
             }
-            beginIfCovered(fault, &book, &step)
+            FaultRecords.beginIfCovered(fault, &book, &step)
             let dated = book.context.unpaused(fault, at: step.time)
-            hear(dated, .store, &book, &step)
-            extendAlarm(backTo: dated, &book, &step)
+            hear(dated, isUntaken: true, &book, &step)
+            FaultRecords.extendAlarm(backTo: dated, &book, &step)
+            FaultRecords.noteReach(of: dated, &book, step)
             book.admit(dated, &step)
-            noteBeginning(of: fault, &book, &step)
+            FaultRecords.noteBeginning(of: fault, &book, &step)
             // A fault whose end is not stored yet only seems to reach into the later alarms of its series.
             let alarms = book.lines[AlertLine(fault)].filter {
                 let later = $0.episode.start.microseconds(since: fault.start)
@@ -128,63 +144,7 @@ struct StoreIntake {
             }
             if !alarms.isEmpty, isWritten { step.changes.append(.taken(fault)) }
         }
-        correctEnds(&book, &step)
-    }
-
-    /// Of several ends of one breach, the earliest rests on the most readings. So a record that was taken before can only
-    /// shorten an alarm, as one that was still open then, or that a new sender has rebuilt from verdicts.
-    private func correctEnds(_ book: inout AlarmBook, _ step: inout Step) {
-        let (new, proven) = (Set(look.faults.map(\.id)), (look.faults + look.episodes).filter { $0.provenEnd != nil })
-        for fault in proven.sorted(by: { $1.end ?? .epoch < $0.end ?? .epoch }) {
-            let line = book.lines[AlertLine(fault)]
-            for (index, var entry) in line.enumerated()
-            where new.contains(fault.id) || fault.end ?? .epoch < entry.episode.end ?? .epoch {
-                guard entry.correctEnd(by: fault, among: line) else { continue }
-                book.editIncidents { incidents, _, _ in incidents.correct(entry, from: line[index].episode.end) }
-                book.keep(entry, at: index, &step)
-            }
-        }
-    }
-
-    /// An alarm that ended while the clock was ahead only seems to cover the faults since.
-    private func beginIfCovered(_ fault: AnomalyEpisode, _ book: inout AlarmBook, _ step: inout Step) {
-        let fault = fault.with(end: fault.end.flatMap { $0 <= step.time ? $0 : nil })
-        let met = book.lines[AlertLine(fault)].filter { $0.isSame(fault) }
-        guard fault.start <= step.time, !met.isEmpty,
-            met.allSatisfy({
-                $0.endsInFuture(step.time) && $0.episode.start != fault.start && $0.alert.through != fault.start
-            })
-        else { return }
-        book.begin(Alert(fault, fate: .unwanted), .store, &step)
-    }
-
-    /// Only its record shows whether a fault began before a pause, or as the alarm of the other side ended.
-    private func noteBeginning(of fault: AnomalyEpisode, _ book: inout AlarmBook, _ step: inout Step) {
-        for (index, var entry) in book.lines[AlertLine(fault)].enumerated() {
-            let mayBeUntold = entry.fate == .muted || (entry.fate == .told && entry.alert.times > 1)
-            if mayBeUntold, entry.alert.deferred ?? .distantPast < fault.start, entry.isSame(fault),
-                book.context.pauses.interrupt(fault)
-            {
-                entry.alert.deferred = fault.start
-            } else if !entry.swing(to: Alert(fault, fate: .unwanted)) {
-                continue
-            }
-            book.keep(entry, at: index, &step)
-        }
-    }
-
-    /// Late and unscored readings show no end, so a fault in them may reach into an alarm that began later.
-    private func extendAlarm(backTo fault: AnomalyEpisode, _ book: inout AlarmBook, _ step: inout Step) {
-        let line = AlertLine(fault)
-        let met = book.lines[line].enumerated().filter { $1.isSame(fault) }
-        guard fault.limitSince != nil, fault.end ?? .distantFuture <= step.time,
-            case (let index, var first)? = met.min(by: { $0.element.episode.isBefore($1.element.episode) }),
-            first.fate.written != nil || (first.incident != nil && first.isOver), fault.start < first.episode.start,
-            first.episode.start.microseconds(since: fault.start) < book.limits.sameWithin
-        else { return }
-        first.episode = first.episode.with(start: fault.start, end: first.episode.end)
-        book.editIncidents { incidents, _, _ in incidents.correct(first, from: first.episode.end) }
-        book.keep(first, at: index, &step)
+        FaultRecords.correctEnds(by: look, &book, &step)
     }
 
     /// Ends the alarms that no reading will end: of deleted and retired devices, and of series that nobody watches.

@@ -83,7 +83,8 @@ struct IncidentBook: Hashable, Sendable {
     mutating func end(_ entry: AlertEntry) { all.end(entry) }
 
     mutating func correct(_ entry: AlertEntry, from old: Instant?) {
-        for id in all.of(entry.episode.series.device).map(\.alert.id) {
+        let device = entry.episode.series.device
+        for id in all.of(device).filter({ $0.alert.members[device]?.end == old }).map(\.alert.id) {
             all.edit(id, isToStore: true) { $0.correct(entry, from: old) }
         }
     }

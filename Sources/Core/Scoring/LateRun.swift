@@ -2,51 +2,58 @@ import Detection
 import Ports
 import Telemetry
 
-/// Checks late readings that come in one upload, oldest or newest first, apart from the present ones. A `Recheck` then puts
+/// Checks late readings in the order of their upload, so that a fault in them is recorded at once. A `LimitReplay` then puts
 /// them among their stored neighbours.
 struct LateRun: Hashable, Sendable {
+    /// A lasting fault gets a further record after this many microseconds, which shows how far it reaches.
+    private static let recordEvery = AnomalyEpisode.sameWithin / 2
+
     private var limits = LimitWatch()
     private var last: Reading?
     private var heardAt: Moment
-    /// The first fault of the present breach.
+    /// The last record of the present breach.
     @IndirectOptional private var fault: AnomalyEpisode?
-    /// The time of the last reading that broke no limit.
-    private var goodAt: Instant?
+    /// Whether the run has come oldest first and begun in no known fault, so that it sees whole breaches.
+    private var isInOrder: Bool
 
-    init(at now: Moment) { heardAt = now }
+    init(at now: Moment, isInFault: Bool) { (heardAt, isInOrder) = (now, !isInFault) }
 
     var isBreached: Bool { limits.isBreached }
 
-    func isOver(at now: Moment) -> Bool { now.microseconds(since: heardAt) >= SeriesPast.overAfter }
+    /// The rest of a fault is awaited for longer, or each part of a slow upload would begin another.
+    func isOver(at now: Moment) -> Bool {
+        now.microseconds(since: heardAt) >= (limits.isTold ? SeriesPast.keptFor : SeriesPast.overAfter)
+    }
 
     /// - Returns: The verdict, if the reading is part of a fault or ends a breach.
     mutating func take(
         _ reading: Reading, in state: SeriesState, _ known: [AlarmLimit], _ faults: inout [AnomalyEpisode],
         _ now: Moment
     ) -> Verdict? {
-        let (before, previous, time) = (limits, exchange(&last, with: reading), reading.time)
-        heardAt = now
+        let (before, previous, time) = (limits, exchange(&last, with: reading) ?? reading, reading.time)
+        (heardAt, isInOrder) = (now, isInOrder && previous.time <= time)
+        // Readings that are far apart may be of two faults, with the good ones between them still to come.
+        if time.microseconds(since: previous.time).magnitude > AnomalyEpisode.gapMax {
+            (limits, fault) = (LimitWatch(), nil)
+        }
         // The value of a regular series has held for its interval, even if the next reading came in time.
         let until = time.advanced(byMicroseconds: state.rhythm.isRegular ? state.rhythm.interval : 0)
         let broken = limits.take(reading.value, at: time, until: until, known, usual: state.usual)
-        if before.isBreached, !limits.continues(before) { (goodAt, fault) = (nil, isBreached ? nil : fault) }
+        let past = limits.continues(before) ? nil : fault.take()
         if let broken {
             let verdict = state.verdict(on: reading.value, at: time, breaking: broken.limit, isLate: true)
-            guard broken.isNew else { return verdict }
-            var new = AnomalyEpisode(broken, in: reading.series, reading.value, at: time, verdict)
-            // Newest first, the later readings of the breach have no verdict that shows it.
-            if before.isBreached, time < goodAt ?? time { new.provenEnd = goodAt }
-            faults.append(new)
-            fault = fault ?? new
+            if broken.isNew || time.microseconds(since: fault?.start ?? time).magnitude >= Self.recordEvery {
+                faults.append(AnomalyEpisode(broken, in: reading.series, reading.value, at: time, verdict))
+                fault = faults.last
+            }
             return verdict
         }
-        defer { if !isBreached { (goodAt, fault) = (time, nil) } }
-        guard let previous, previous.time < time, before.isBreached else { return nil }
+        guard previous.time < time, before.isBreached else { return nil }
         let held = state.fault(
             holding: previous.value, from: previous.time, until: time, in: reading.series, before, known)
         faults += held.map { [$0] } ?? []
         guard !isBreached else { return nil }
-        if var ended = fault, ended.start < time {
+        if var ended = past, isInOrder {
             ended.provenEnd = time
             faults.append(ended)
         }

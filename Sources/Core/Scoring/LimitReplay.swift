@@ -12,8 +12,9 @@ struct LimitReplay {
     /// The number of `faults` that are over.
     private var endedCount = 0
     private var newest: HistoryPoint?
-    /// The faults that fewer readings had shown, and whose end is still to come.
-    private var earlier: [AnomalyEpisode]
+    /// The worst and the last reading of the present breach. They get records of their own when it ends.
+    private var worst: AnomalyEpisode?
+    private var final: AnomalyEpisode?
     private let isInOrder: Bool
     private let state: SeriesState
     private let series: Series
@@ -26,7 +27,6 @@ struct LimitReplay {
         (self.state, self.series, known) = (state, series, models.limits.limits(of: series))
         (faults, atMark, last) = (span.lasting, span.limits, span.limits)
         isInOrder = !span.isBeforeStep && state.vigil?.timeBeforeStep ?? .distantPast < span.from
-        earlier = state.vigil?.lateFaults.filter { $0.start >= span.from } ?? []
         let (step, measured) = (state.vigil?.timeBeforeStep, withoutPassingErrors(points, models))
         for point in span.withoutReplaced(measured, known) {
             // A clock that went back puts its readings among older ones, which must not interrupt a missed breach.
@@ -36,7 +36,7 @@ struct LimitReplay {
         }
     }
 
-    var lasting: [AnomalyEpisode] { Array(faults[endedCount...].suffix(LimitWatch.countMax)) }
+    var lasting: [AnomalyEpisode] { (faults[endedCount...] + [worst].compactMap(\.self)).suffix(LimitWatch.countMax) }
 
     /// Lets the last value hold until just before this time.
     mutating func hold(until next: Instant) {
@@ -47,31 +47,46 @@ struct LimitReplay {
         _ = last.take(newest.value, at: newest.time, until: until, known, usual: state.usual)
     }
 
+    mutating func end(at time: Instant) {
+        for index in endedCount..<faults.count where faults[index].start < time { faults[index].provenEnd = time }
+    }
+
     private mutating func take(_ point: HistoryPoint) {
         hold(until: point.time)
         let before = last
         let broken = last.take(point.value, at: point.time, until: point.time, known, usual: state.usual)
-        if !last.isBreached {
-            faults += earlier.filter { old in
-                old.start < point.time && !faults[endedCount...].contains { $0.id == old.id }
-            }
-        }
-        if !last.isBreached || before.isBreached && !last.continues(before) {
-            earlier.removeAll { $0.start < point.time }
+        let hasSwung = last.isBreached && !last.continues(before) && known.allSatisfy(\.states.isEmpty)
+        // An alarm goes on while the detector objects.
+        let isProof = isInOrder && (hasSwung || !last.isBreached) && (point.result != .anomaly || broken != nil)
+        if !last.continues(before) {
+            let more = [worst.take(), final.take()].compactMap(\.self)
+            var ids = Set(faults[endedCount...].map(\.id))
+            if isProof { faults += more.filter { ids.insert($0.id).inserted } }
         }
         if endedCount < faults.count, broken == nil || !last.continues(before) {
-            // An alarm goes on while the detector objects.
-            for index in endedCount..<faults.count
-            where isInOrder && !last.isBreached && point.result != .anomaly && faults[index].start < point.time {
-                faults[index].provenEnd = point.time
-            }
+            if isProof { end(at: point.time) }
             endedCount = faults.count
         }
-        if let broken, broken.isNew {
-            let verdict = state.verdict(on: point.value, at: point.time, breaking: broken.limit, isLate: false)
-            faults.append(AnomalyEpisode(broken, in: series, point.value, at: point.time, verdict))
-        }
         newest = point
+        guard let broken = broken ?? brief(at: point) else { return }
+        let verdict = state.verdict(on: point.value, at: point.time, breaking: broken.limit, isLate: false)
+        let record = AnomalyEpisode(broken, in: series, point.value, at: point.time, verdict)
+        if broken.isNew { faults.append(record) }
+        guard isInOrder, endedCount < faults.count || state.vigil?.lateFaults.contains(point.time) == true else {
+            return
+        }
+        // Records that are less than an hour apart show that their readings are one fault.
+        if let final, point.time.microseconds(since: faults.last?.start ?? .distantPast) >= AnomalyEpisode.sameWithin {
+            faults.append(final)
+        }
+        if record.score > worst?.score ?? 0 { worst = record }
+        final = record
+    }
+
+    /// A breach that seemed to last while readings were missing. Its alarm needs the true end, however soon that came.
+    private func brief(at point: HistoryPoint) -> LimitWatch.Broken? {
+        guard let run = last.runs.last, state.vigil?.lateFaults.contains(point.time) == true else { return nil }
+        return known.first { $0.id == run.limit }.map { LimitWatch.Broken(limit: $0, since: run.since, isNew: false) }
     }
 
     /// Leaves out the first of each run of a sensor's errors, as the owner does.

@@ -99,6 +99,8 @@ extension LimitWatch {
 
     func continues(_ earlier: LimitWatch) -> Bool { runs.contains(where: earlier.runs.contains) }
 
+    var told: LimitWatch { LimitWatch(breaches: breaches.filter(\.isTold)) }
+
     func begun(by time: Instant) -> LimitWatch { LimitWatch(breaches: breaches.filter { $0.since <= time }) }
 
     /// Takes the start of each breach that also lasts in `other`, if that is earlier.
@@ -177,5 +179,5 @@ extension LimitWatch {
 }
 
 extension [AlarmLimit] {
-    func areBroken(by value: Double) -> Bool { contains { !$0.holds(value) } }
+    package func areBroken(by value: Double) -> Bool { contains { !$0.holds(value) } }
 }

@@ -33,7 +33,6 @@ package enum OvertakenReadings {
             !waiting.contains { $0.from <= point.time && point.time <= $0.through }
         }), first.time < time {
             open.series[series]?.suspect(lateAt: first.time, known)
-            open.series[series]?.unsaved.noteNews()
         }
         guard !known.areBroken(by: state.value), let tie = breaches.last(where: { $0.time == time }) else { return }
         Replacement(Reading(series: series, time: time, value: tie.value), state.verdict).apply(

@@ -76,7 +76,7 @@ package struct SeriesConditions: Hashable, Sendable {
             for name in names {
                 guard let state = states[name] else { continue }
                 all[name] = SeriesCondition(state, of: name, device: hasEnded ? .ended : presence, at: wall)
-                if catalogue.hasEnded(name, heardAt: state.lastHeard) { all[name]?.series = .ended }
+                if catalogue.hasEnded(name, heardAt: state.heardForEnd) { all[name]?.series = .ended }
             }
         }
     }

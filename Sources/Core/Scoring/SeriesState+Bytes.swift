@@ -28,7 +28,7 @@ extension SeriesState {
         for (mark, part) in [
             (Self.contextMark, context?.encoded() ?? []), (Self.trendMark, trend?.encoded() ?? []),
             (Self.statesMark, states?.encoded() ?? []),
-            (Self.limitsMark, markedLimits.encoded()),
+            (Self.limitsMark, VigilMark.limits(of: self).encoded()),
         ]
         where !part.isEmpty {
             rest = [mark, UInt8(part.count & 0xFF), UInt8(part.count >> 8)] + part + rest
@@ -61,7 +61,7 @@ extension SeriesState {
 
     /// An upper bound of the count of `encoded`.
     var encodedCountMax: Int {
-        3 + detector.encodedCount + 2 + Rhythm.encodedCountMax + 3 + markedLimits.encoded().count
+        3 + detector.encodedCount + 2 + Rhythm.encodedCountMax + 3 + VigilMark.limits(of: self).encoded().count
             + (states == nil ? 0 : 3 + StateWatch.encodedCountMax)
             + (hasTrend ? 3 + LimitForecast.encodedCountMax : 0)
             + (context.map { 3 + $0.encodedCount } ?? 0)

@@ -99,9 +99,9 @@ extension SeriesState {
         }
     }
 
-    /// Whether the clock jumped ahead in the pause before a reading, while the rhythm could still be misled by that.
+    /// Whether the clock jumped ahead in the pause before a reading, which would mislead the rhythm.
     func hasClockJumped(before reading: Arrival, _ now: Moment) -> Bool {
-        guard !rhythm.isKnown, time != nil, let wall = reading.arrivedAt else { return false }
+        guard !rhythm.isKnown || !isResumed, time != nil, let wall = reading.arrivedAt else { return false }
         let expected = lastHeard.advanced(byMicroseconds: now.microseconds(since: heardAt))
         return wall.microseconds(since: reading.receivedAt).magnitude <= Self.freshFor
             && reading.receivedAt.microseconds(since: expected) > ReadingBatch.historyAge

@@ -2,7 +2,7 @@ import Detection
 import Ports
 import Telemetry
 
-/// What an owner notes about a watched series between its readings. Only `markedLimits` is stored and handed over.
+/// What an owner notes about a watched series between its readings. Only its `VigilMark`s are stored and handed over.
 struct Vigil: Hashable, Sendable {
     struct Receipt: Hashable, Sendable {
         let receivedAt: Instant
@@ -15,11 +15,10 @@ struct Vigil: Hashable, Sendable {
     @IndirectOptional var silence: Finding?
     /// When the series was last found to have ended (`NameCatalogue.hasEnded`).
     var restedAt: Moment?
+    /// Whether a reading has come since then, which no formula can have given.
+    var hasOutlivedEnd = false
     var late: LateRun?
-    /// The earliest time of the late readings that have broken a limit since the last good one.
-    var lateSince: Instant?
-    /// The last faults that were found out of order. A further late reading may end one sooner.
-    private(set) var lateFaults: [AnomalyEpisode] = []
+    var lateFaults = LateFaults()
     /// Whether the last late reading was a sensor's error.
     var wasLateError = false
     /// The first late reading that may come from a node whose clock is behind.
@@ -42,16 +41,11 @@ struct Vigil: Hashable, Sendable {
     /// The spans that wait to be compared with the store, the present one last.
     var rechecks: [Recheck] = []
 
-    mutating func note(late faults: [AnomalyEpisode]) {
-        let new = faults.suffix(LimitWatch.countMax)
-        lateFaults = (lateFaults.filter { old in !new.contains { $0.id == old.id } } + new).suffix(LimitWatch.countMax)
-    }
-
     /// Drops what was noted about the reading before.
     fileprivate mutating func take(_ reading: SeriesState.Arrival, after time: Instant?, _ now: Moment) {
         if late?.isOver(at: now) == true { late = nil }
-        lateFaults.removeAll { reading.time.microseconds(since: $0.start) > ReadingBatch.bufferedAgeMax }
-        if reading.time.microseconds(since: lateSince ?? reading.time) > ReadingBatch.bufferedAgeMax { lateSince = nil }
+        lateFaults.forget(before: reading.time.advanced(byMicroseconds: -ReadingBatch.bufferedAgeMax))
+        hasOutlivedEnd = hasOutlivedEnd || restedAt != nil
         (heldFor, silence, behind, missedBehind, restedAt, isTied, isFound) = (0, nil, nil, nil, nil, false, false)
         arrivedAt = timeBeforeStep == nil ? nil : reading.arrivedAt
         let latest = max(time ?? .distantPast, fastThrough ?? .distantPast)
@@ -95,6 +89,11 @@ extension SeriesState {
 
     /// Whether the newest reading came after a clock went back, so that older ones seem to follow it.
     var isBehindStep: Bool { time.map { $0 < vigil?.timeBeforeStep ?? $0 } == true }
+
+    /// The time for `NameCatalogue.hasEnded`. A clock that went back cannot show that a reading came before a removal.
+    var heardForEnd: Instant {
+        hasVigil && (isBehindStep || vigil?.hasOutlivedEnd == true) ? .distantFuture : lastHeard
+    }
 
     var usual: (mean: Double, width: Double) { (detector.usualMean, detector.usualWidth) }
 
@@ -197,15 +196,16 @@ extension SeriesState {
         guard !reading.isHistory || (age <= ReadingBatch.bufferedAgeMax && isLive(at: reading.receivedAt)),
             case let known = index.limits(of: series), !known.isEmpty
         else { return nil }
-        var run = vigil?.late.flatMap { $0.isOver(at: now) ? nil : $0 } ?? LateRun(at: now)
+        let changedFrom = vigil?.lateFaults.start(changedAt: reading.time)
+        var run =
+            vigil?.late.flatMap { $0.isOver(at: now) ? nil : $0 } ?? LateRun(at: now, isInFault: changedFrom != nil)
         let late = Reading(series: series, time: reading.time, value: reading.value)
         let verdict = run.take(late, in: self, known, &watched.faults, now)
-        let since = min(reading.time, vigil?.lateSince ?? reading.time)
-        keepVigil { ($0.late, $0.lateSince) = (run, run.isBreached ? since : nil) }
-        keepVigil { [watched] in $0.note(late: watched.faults) }
-        let around = vigil?.lateFaults.filter { reading.time < $0.provenEnd ?? .distantFuture } ?? []
-        let from = around.compactMap(\.limitSince).reduce(since, min)
-        if run.isBreached || from < reading.time { suspect(lateAt: from, known) }
+        keepVigil { [watched] in
+            $0.late = run
+            $0.lateFaults.note(watched.faults)
+        }
+        if run.isBreached || changedFrom != nil { suspect(lateAt: changedFrom ?? reading.time, known) }
         return verdict
     }
 

@@ -90,6 +90,7 @@ extension SeriesState {
         let isCovered = vigil?.rechecks.last.map { !$0.isBeforeStep && $0.from < late } == true
         let from = isCovered ? late : late.advanced(byMicroseconds: -patience)
         suspect(from: from, limits.begun(by: from), through: time ?? late, isMissed: true)
+        unsaved.noteNews()
     }
 
     mutating func suspect(from: Instant, _ limits: LimitWatch, through: Instant, isMissed: Bool) {
@@ -137,6 +138,7 @@ extension SeriesState {
             // Nothing tells how long the last value before the step has held, so its `for` counts as run out.
             span.adopted.formUnion(limits.runOut(continuing: replay.last, known, begunBy: span.firstSeen, at: time))
             replay.hold(until: .distantFuture)
+            replay.end(at: last.time.advanced(byMicroseconds: 1))
         } else if hasMissed, !span.isBeforeStep {
             span.adopted.formUnion(limits.adopt(from: replay.last, seenThrough: newest))
         }
@@ -152,7 +154,10 @@ extension SeriesState {
         let faults = replay.faults.filter { fault in
             hasMissed && !reported.contains { $0.model == fault.model && $0.since == fault.limitSince }
         }
-        if span.missedThrough != nil { keepVigil { $0.note(late: faults) } }
+        if span.missedThrough != nil, !faults.isEmpty {
+            keepVigil { $0.lateFaults.note(faults) }
+            unsaved.noteNews()
+        }
         let isDone = span.isBeforeStep ? !isCut : settled >= span.through
         if span.missedThrough ?? .distantFuture <= settled { span.missedThrough = nil }
         // A whole page may have one time.
@@ -163,53 +168,5 @@ extension SeriesState {
         if isDone, span.isBeforeStep { unsaved.noteNews() }
         keepVigil { $0.rechecks.replaceSubrange(0...0, with: isDone ? [] : [span]) }
         return faults
-    }
-
-    // MARK: Encoding
-
-    /// These names cannot be ids of limits. Only 0.3 writes the last.
-    private enum Mark: String, CaseIterable {
-        case gap = "/gap"
-        case missed = "/missed"
-        case beforeStep = "/before"
-        case late = "/late"
-        case step = "/step"
-        case tie = "/tie"
-        case floor = "/floor"
-    }
-
-    /// The breaches, and with them the times that the next owner needs of the vigil.
-    var markedLimits: LimitWatch {
-        guard let vigil else { return limits }
-        var marks: [(Mark, Instant?)] = [
-            (.step, isBehindStep ? vigil.timeBeforeStep : nil), (.tie, vigil.isTied ? .epoch : nil),
-        ]
-        // The next owner would take a fault that was told before the step for a new one.
-        marks += vigil.rechecks.filter { !$0.isBeforeStep || !$0.limits.isTold }.reversed().map {
-            (
-                $0.isBeforeStep ? .beforeStep : $0.missedThrough == nil ? .gap : .missed,
-                min($0.from, $0.limits.waitingSince ?? .distantFuture)
-            )
-        }
-        marks.append((.late, vigil.lateSince))
-        return limits.adding(
-            marks.compactMap { mark, time in time.map { LimitWatch.Run(limit: mark.rawValue, since: $0) } })
-    }
-
-    /// Moves the marks from a decoded `limits` into the vigil.
-    mutating func takeMarks() {
-        guard limits.isBreached, let time else { return }
-        for run in limits.remove(Mark.allCases.map(\.rawValue)) {
-            let mark = Mark(rawValue: run.limit)
-            switch mark {
-            case .step: keepVigil { $0.timeBeforeStep = run.since }
-            case .tie: keepVigil { $0.isTied = true }
-            case .late: keepVigil { $0.lateSince = run.since }
-            case .beforeStep: suspect(beforeStepFrom: run.since, LimitWatch(), firstSeen: time)
-            case .gap, .missed:
-                suspect(from: run.since, limits.begun(by: run.since), through: time, isMissed: mark == .missed)
-            case .floor, nil: break
-            }
-        }
     }
 }

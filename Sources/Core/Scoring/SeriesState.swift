@@ -34,6 +34,9 @@ package struct SeriesState: Hashable, Sendable {
     /// When the last reading or the state arrived, on this node's monotonic clock. Wall clocks differ and can jump.
     var heardAt = Moment(microseconds: .min)
 
+    /// Whether `heardAt` is the end of its device's silence, and no reading's arrival.
+    var isResumed = false
+
     package init() {}
 
     /// Whether the state changed since it was last written to the store.
@@ -61,33 +64,10 @@ package struct SeriesState: Hashable, Sendable {
         rhythm = known.rhythm ?? Rhythm(usualInterval: usualInterval)
         detector = known.detector ?? DetectorState()
         (limits, panel, states, trend, context) = (known.limits, known.panel, known.states, known.trend, known.context)
-        takeMarks()
+        VigilMark.restore(in: &self)
     }
 
-    /// A reading as it reaches its owner.
-    package struct Arrival: Hashable, Sendable {
-        let time: Instant
-        var value: Double
-        let receivedAt: Instant
-        var isHistory: Bool
-        /// The owner's wall clock, if the driver supplies it.
-        let arrivedAt: Instant?
-        /// See `ScoreCall.replacements`. Such a reading stays late, which has the former value deleted.
-        var isCorrection = false
-
-        /// The age at receipt, in microseconds.
-        var lag: Int64 { receivedAt.microseconds(since: time) }
-
-        package init(
-            time: Instant, value: Double, receivedAt: Instant, isHistory: Bool = false, arrivedAt: Instant? = nil
-        ) {
-            self.arrivedAt = arrivedAt
-            self.time = time
-            self.value = value
-            self.receivedAt = receivedAt
-            self.isHistory = isHistory
-        }
-    }
+    package typealias Arrival = ReadingArrival
 
     /// A verdict and the reading's place in its series.
     package struct Judged {
@@ -131,6 +111,11 @@ package struct SeriesState: Hashable, Sendable {
             let replaces = Replacement.isDue(for: reading, in: self)
             let checked = replaces ? nil : check(late: reading, of: series, models.limits, &watched, now)
             let shown = checked?.result == .anomaly || verdict.result == .learning ? checked : nil
+            // While a series learns, no `normal` verdict follows that would end the episode in the store.
+            if shown == nil, verdict.result == .anomaly, self.verdict.result == .learning, !replaces, !reading.isHistory
+            {
+                watched.faults.append(AnomalyEpisode(in: series, reading.value, at: reading.time, verdict))
+            }
             return Judged(verdict: shown ?? verdict, isNewest: false, isReplacement: replaces, watched: watched)
         }
         if reading.isHistory || _past.hasValue { followImport(&reading) }
@@ -220,8 +205,7 @@ package struct SeriesState: Hashable, Sendable {
         // The pauses before and after history are not the device's own.
         let wasAwaited = isAwaited || reading.isHistory || verdict.isLate || hasClockJumped(before: reading, now)
         if isSilenceNoticed || isAwaited || hasVigil { unsaved.noteNews() } else { unsaved.noteReading() }
-        isSilenceNoticed = false
-        isAwaited = false
+        (isSilenceNoticed, isAwaited, isResumed) = (false, false, false)
         isHeard = true
         heardAt = now
         rhythm.unheardFor = 0

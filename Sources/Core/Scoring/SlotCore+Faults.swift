@@ -44,10 +44,15 @@ struct FaultWatch: Hashable, Sendable {
 
 /// The devices' activity during one check of a slot. Each costs a scan of the device's series, so it is kept.
 private struct Hearings {
+    private let names: NameCatalogue
     private var known: [DeviceID: DeviceActivity] = [:]
 
+    init(_ names: NameCatalogue) { self.names = names }
+
     mutating func of(_ device: DeviceID, in open: SlotCore.Open) -> DeviceActivity? {
-        if known[device] == nil { known[device] = open.hearing(of: device) }
+        if known[device] == nil {
+            known[device] = DeviceActivity(open.series.numbers(of: device), in: open.series, names: names)
+        }
         return known[device]
     }
 }
@@ -89,7 +94,7 @@ extension SlotCore {
         if holder == .me, faults.dueAt <= now, watch.caughtUpAt <= now, let limits, var open = takeOpen() {
             let sinceRound = faults.roundAt.map { watch.listened(from: $0, until: now) }
             let round = faults.beginCheck(now)
-            var (silent, hearings) = (Set<DeviceID>(), Hearings())
+            var (silent, hearings) = (Set<DeviceID>(), Hearings(names))
             for number in open.series.indices {
                 let name = open.series.series(at: number)
                 let known = limits.limits(of: name)
@@ -177,7 +182,7 @@ extension SeriesStates {
         var row = LiveReading(state, of: series, at: time, isSilent: true)
         if let finding { row.metric.verdict = state.verdict.with(finding) }
         // The last value of an ended series must not bring its alarm back.
-        if names.hasEnded(series, heardAt: state.lastHeard) { row.metric.verdict.isLate = true }
+        if names.hasEnded(series, heardAt: state.heardForEnd) { row.metric.verdict.isLate = true }
         return row
     }
 }
@@ -188,7 +193,10 @@ extension SeriesState {
 
     /// Whether the series has ended. If it is taken up again, it gets its full time to report.
     fileprivate mutating func rests(as name: Series, by names: NameCatalogue, _ now: Moment) -> Bool {
-        guard names.hasEnded(name, heardAt: lastHeard) else { return false }
+        if hasVigil, vigil?.hasOutlivedEnd == true, !names.hasEnded(name, heardAt: lastHeard) {
+            keepVigil { $0.hasOutlivedEnd = false }
+        }
+        guard names.hasEnded(name, heardAt: heardForEnd) else { return false }
         keepVigil { ($0.silence, $0.restedAt) = (nil, now) }
         rhythm.unheardFor = 0
         return true

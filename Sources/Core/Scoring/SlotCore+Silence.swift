@@ -88,7 +88,9 @@ struct DeviceActivity {
         for number in numbers {
             guard let sign = states[at: number]?.signOfLife else { continue }
             let (series, rhythm) = (states.series(at: number), sign.rhythm)
-            if names?.hasEnded(series, heardAt: sign.lastHeard) == true { continue }
+            if let names, let heard = states[at: number]?.heardForEnd, names.hasEnded(series, heardAt: heard) {
+                continue
+            }
             if first.map({ series < $0.series }) ?? true { first = (series, sign.value) }
             (time, instant, moment) = (max(time, sign.time), max(instant, sign.lastHeard), max(moment, sign.heardAt))
             isSilenceNoticed = isSilenceNoticed || sign.isSilenceNoticed
@@ -176,6 +178,7 @@ extension SlotCore.Open {
             }
             series[at: number]?.isSilenceNoticed = false
             series[at: number]?.heardAt = now
+            series[at: number]?.isResumed = true
             series[at: number]?.rhythm.unheardFor = 0
         }
     }

@@ -63,7 +63,10 @@ final class NodeHome: PlantHome {
             let plant = present.withLock { $0 }
             guard plant.isKnown else { return }
             scoring.use(plant.names)
-            if scoring.models.limits != plant.limitIndex { scoring.use(plant.limitIndex, changedIn: slots) }
+            // A series whose formula is removed must rest before its device sends that metric itself.
+            if scoring.models.limits != plant.limitIndex || !plant.names.endedFormulas.isEmpty {
+                scoring.use(plant.limitIndex, changedIn: slots)
+            }
         }
     }
 

@@ -42,6 +42,19 @@ struct LateThawTests {
         #expect(site.alarm?.alert.episode.end == end)
     }
 
+    @Test mutating func aFarValueEndsWhileItsSeriesLearns() {
+        site.owner.models.limits = LimitIndex()
+        for number in 0..<300 {
+            site.owner.hear(4 + Double(number % 5) / 10)
+            site.owner.now += 10
+            site.sender.wait(10)
+        }
+        let end = site.owner.time(ago: 100)
+        #expect(site.owner.hear(900, ago: 105)?.result == .anomaly)
+        pass(10)
+        #expect(site.alarm?.alert.episode.end == end)
+    }
+
     private func thaw(of device: String, until end: Double, isProven: Bool) -> AnomalyEpisode {
         let plain = AlertBench.episode(device, isProven ? -660 : -600, end)
         let limit = AlarmLimit(id: "l", metric: plain.series.metric, low: nil, high: 8)

@@ -40,6 +40,33 @@ struct EndedSeriesTests {
         #expect(owner.silences.count == 1)
     }
 
+    @Test mutating func aWatchedSeriesIsMissedWhenTheOnlyKnownRhythmIsDropped() {
+        report(["t"])
+        owner.hear(4, "t2")
+        drop()
+        // Without a rhythm, a series is missed after three days.
+        for _ in 0...SilenceTimeout.longest / SilenceWatch.pauseMax + 20 {
+            owner.now += 2
+            owner.wait(1)
+        }
+        #expect(owner.faults.map(\.series.metric.text) == ["t2"])
+    }
+
+    @Test(arguments: [0, 86_400] as [Int64]) mutating func oneOwnReadingRightAfterTheRemovalIsWatched(step: Int64) {
+        owner = FaultBench(for: 60)
+        report(["t"])
+        owner.removeFormula(of: "t")
+        if step == 0 { owner.slot.checkLimitsAgain() }
+        owner.wait(1)
+        owner.offset -= step
+        owner.hear(9)
+        let names = owner.names
+        owner = owner.restarted(after: 0, for: 60)
+        owner.names = names
+        owner.wait(70)
+        #expect(owner.faults.count { $0.kind == .anomaly } == 1)
+    }
+
     @Test mutating func aDeviceThatSendsTheMetricItselfIsWatched() {
         report(["t", "u"])
         owner.removeFormula(of: "t")

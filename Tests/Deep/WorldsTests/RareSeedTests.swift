@@ -54,6 +54,16 @@ import Testing
     ])
     func theOrderOfTheStoreMisleadsNoAlarm(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
 
+    /// A clock that steps teaches no rhythm, and brings no old record back.
+    @Test(arguments: [1_059_216, 1_064_376, 1_065_264, 1_066_134, 1_081_231, 1_091_158])
+    func aStepOfTheClockLeavesNoTrace(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
+
+    @Test(arguments: [1_082_055, 1_083_995, 1_091_564, 1_094_076])
+    func theEndOfALateFaultIsTold(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
+
+    @Test(arguments: [4, 34, 51, 90, 159, 168, 457, 671, 746, 1_237, 1_409])
+    func aDisorderlyUploadLeavesATrueRecord(seed: UInt64) { #expect(UploadWorld(seed: seed).findings == []) }
+
     /// A backlog meets planned work, a night, a seen alarm, a swing or a feed that lags.
     @Test(arguments: [1_030_525, 1_043_603, 1_044_821, 1_048_788, 1_050_152, 1_052_815, 1_052_847])
     func aLateFaultReachesEveryReceiver(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }

@@ -29,7 +29,7 @@ struct OracleOrderJudge {
         let passed = unposted.filter { other, since in
             since < age && other.target == key.target && other.event == .start
                 && store.alarms[other.alert]?.isOver == false
-                && store.deliveries.contains { $0.key == other && $0.priority == .high }
+                && store.deliveries.contains { $0.key == other && $0.priority == .high && $0.state != .delivered }
                 && !Self.isTried(before: other, in: store)
         }
         world.expect(passed.isEmpty, "a high alarm waits behind a lower one", key.deliveryID)

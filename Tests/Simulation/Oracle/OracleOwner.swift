@@ -7,6 +7,8 @@ import Telemetry
 struct OracleOwner {
     var slot = SlotCore(slot: Slot(0))
     var limits = LimitIndex()
+    /// An empty catalogue is dear to make, so all calls share one.
+    static let names = NameCatalogue()
     /// What waits for the store.
     var faults: [AnomalyEpisode] = []
     var silences: [Silence] = []
@@ -43,7 +45,7 @@ struct OracleOwner {
     }
 
     func conditions(of series: [Series], at wall: Instant) -> SeriesConditions {
-        SeriesConditions(of: series, at: wall) { _ in slot }
+        SeriesConditions(of: series, Self.names, at: wall) { _ in slot }
     }
 
     private mutating func readSpans(in store: inout OracleStore, _ models: ModelRegistry) {

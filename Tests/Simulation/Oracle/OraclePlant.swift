@@ -18,6 +18,8 @@ struct OraclePlant {
         /// An agent buffers during `pause`, then sends batches of this size. It may send the present reading first.
         case agent(pause: Range<Int>, batch: Int, isPresentFirst: Bool)
         case imported
+        /// Each reading is a request of its own, in the order of the samples.
+        case logger
     }
 
     struct Probe {
@@ -69,6 +71,8 @@ struct OraclePlant {
             }
         }
     }
+
+    init(_ probes: [Probe]) { (self.probes, random) = (probes, SeededGenerator(seed: 0)) }
 
     func words(_ duty: OracleTruth.Duty) -> String {
         let series = probes[duty.probe].series

@@ -64,6 +64,9 @@ struct OracleReceiver {
     /// The digests taken, and whether each names the pump.
     private(set) var digests: [AlertID: Bool] = [:]
 
+    /// One that always works.
+    init(_ role: Role) { (self.role, rule, spacing) = (role, nil, 0) }
+
     init(_ role: Role, _ random: inout SeededGenerator) {
         self.role = role
         rule = role.rule.flatMap { AlertRule($0) }

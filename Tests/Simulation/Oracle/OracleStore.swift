@@ -80,6 +80,11 @@ struct OracleStore {
                 if end != faults[index].episode.provenEnd { faults[index].isTaken = false }
                 if fault.score > faults[index].episode.score { faults[index] = (fault, false) }
                 faults[index].episode.provenEnd = end
+                if fault.provenEnd != nil, fault.model == faults[index].episode.model,
+                    fault.limitSince != faults[index].episode.limitSince
+                {
+                    (faults[index].episode.limitSince, faults[index].isTaken) = (fault.limitSince, false)
+                }
             } else {
                 faults.append((fault, false))
             }
@@ -90,7 +95,8 @@ struct OracleStore {
         for one in taken {
             for index in faults.indices
             where faults[index].episode.id == one.id && faults[index].episode.provenEnd == one.provenEnd {
-                if faults[index].episode.score <= one.score { faults[index].isTaken = true }
+                let isRevised = one.provenEnd != nil && faults[index].episode.limitSince != one.limitSince
+                if faults[index].episode.score <= one.score, !isRevised { faults[index].isTaken = true }
             }
         }
     }

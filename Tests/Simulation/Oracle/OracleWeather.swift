@@ -33,11 +33,12 @@ struct OracleWeather {
     /// The true time at the start: half an hour before the night begins or ends.
     let origin: Instant
 
-    init(seed: UInt64) {
+    init(seed: UInt64, periods given: [Period]? = nil) {
         var random = SeededGenerator(seed: seed)
         let start = 20_800 * 86_400 + random.pick([5, 21]) * 3_600 + 1_800
         origin = Instant(microseconds: OracleWorld.micro(start))
-        guard !random.oneIn(5) else { return }
+        periods = given ?? []
+        guard given == nil, !random.oneIn(5) else { return }
         let kinds: [(Trouble, longest: Int)] = [
             (.storeAway, 600), (.storeLags, 300), (.repliesLost, 300), (.ownerDown, 90), (.ownerCutOff, 90),
             (.handOver, 4), (.senderDown, 200), (.twoSenders, 120), (.feedDrops, 300), (.feedLags, 200),

@@ -164,7 +164,7 @@ extension OracleWorld {
 
     private func noticeSilences() {
         let (moment, wall) = (moment, wall)
-        for silence in owner?.slot.takeSilences(moment, noticed: wall, atMost: .max) ?? [] {
+        for silence in owner?.slot.takeSilences(moment, noticed: wall, atMost: .max, names: OracleOwner.names) ?? [] {
             tell("owner: \(silence.series.device) is silent since \(seconds(silence.start))")
             owner?.silences.append(silence)
             for metric in owner?.slot.metrics(of: silence.series.device) ?? [] {
@@ -188,7 +188,8 @@ extension OracleWorld {
 
     private func noticeFaults() {
         let (moment, wall) = (moment, wall)
-        guard let limits = owner?.limits, var news = owner?.slot.takeFaults(moment, noticed: wall, limits: limits),
+        guard let limits = owner?.limits,
+            var news = owner?.slot.takeFaults(moment, noticed: wall, limits: limits, names: OracleOwner.names),
             !news.isEmpty
         else { return }
         if fault == .noSeriesSilence {
@@ -224,6 +225,7 @@ extension OraclePlant.Route {
     fileprivate func batches(of readings: [Reading], at wall: Instant, _ fault: OracleFault?) -> [ReadingBatch] {
         switch self {
         case .stamped, .unstamped: return [ReadingBatch(receivedAt: wall, readings: readings)]
+        case .logger: return readings.map { ReadingBatch(receivedAt: wall, readings: [$0]).markedUnlessBuffered() }
         case .imported:
             let taught = fault == .importTeachesNothing ? Array(readings.suffix(1)) : readings
             return [ReadingBatch(receivedAt: wall, readings: taught).markedAsHistory().historyInOrder()]

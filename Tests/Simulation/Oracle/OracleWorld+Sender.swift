@@ -143,7 +143,7 @@ extension OracleWorld {
             for other in delivery.others { _ = post(other, by: index) }
             return (.posted(delivery.key, answer), delay)
         case .note(let note):
-            if case .told(let alert, let event) = note { ends.check(alert, event, in: self) }
+            if case .told(let alert, let event) = note, !isScripted { ends.check(alert, event, in: self) }
             return nil
         }
     }

@@ -35,6 +35,7 @@ package final class OracleWorld {
     private(set) var limits: LimitIndex
     private let isTelling: Bool
     let garbles: Bool
+    let isScripted: Bool
     var random: SeededGenerator
     /// True seconds since the start.
     var age = 0
@@ -63,19 +64,31 @@ package final class OracleWorld {
     /// Runs the simulation for `seed` to completion, or to its first finding.
     /// - Parameter isWide: Whether the run has `OracleExtras`.
     /// - Parameter hasVat: Whether they may add a vat, which changes what people do.
-    package init(
+    package convenience init(
         seed: UInt64, isWide: Bool = true, hasVat: Bool = true, fault: Fault? = nil, isTelling: Bool = false,
         garbles: Bool = false
     ) {
-        (self.fault, self.isTelling, self.garbles) = (fault, isTelling, garbles)
+        self.init(
+            seed: seed, isWide: isWide, hasVat: hasVat, fault: fault, isTelling: isTelling, garbles: garbles,
+            script: nil)
+    }
+
+    /// - Parameter script: Replaces the plant and its troubles. The caller then makes the checks.
+    init(
+        seed: UInt64, isWide: Bool, hasVat: Bool = false, fault: Fault? = nil, isTelling: Bool, garbles: Bool = false,
+        script: (probe: OraclePlant.Probe, troubles: [OracleWeather.Period])?
+    ) {
+        (self.fault, self.isTelling, self.garbles, isScripted) =
+            (fault, isTelling, garbles, script != nil)
         var random = SeededGenerator(seed: seed)
-        weather = OracleWeather(seed: random.next())
+        weather = OracleWeather(seed: random.next(), periods: script?.troubles)
         var (plant, store) = (OraclePlant(seed: random.next(), weather), OracleStore())
         self.random = SeededGenerator(seed: random.next())
         extras = isWide ? OracleExtras(seed: random.next(), hasVat: hasVat, &plant) : OracleExtras()
         people = OraclePeople(extras, weather, &store)
-        (self.plant, self.store) = (plant, store)
         truth = OracleTruth(plant, weather, extras)
+        if let script { plant = OraclePlant([script.probe]) }
+        (self.plant, self.store) = (plant, store)
         let places = plant.places
         limits = LimitIndex(plant.limits, places: DeviceMap(places))
         arrived = plant.probes.map { _ in 0 }
@@ -87,6 +100,7 @@ package final class OracleWorld {
         if random.oneIn(2) { models = Tank.learned.models }
         let others = OracleReceiver.Role.allCases.dropFirst().shuffled(using: &random).prefix(2)
         for role in [.phone] + others { receivers.append(OracleReceiver(role, &random)) }
+        if isScripted { receivers = [OracleReceiver(.phone)] }
         for period in weather.periods { tell("planned: \(period.trouble) \(period.span)") }
         tell("planned: \(extras)")
         for one in receivers {
@@ -99,7 +113,7 @@ package final class OracleWorld {
         wall = weather.wall(0)
         startOwner()
         startSender(0)
-        while age < Self.end, findings.isEmpty {
+        while age < Self.end, findings.isEmpty || isScripted {
             advance()
             age += Self.step
         }
@@ -123,7 +137,7 @@ package final class OracleWorld {
         tickOwner()
         sources.tick(in: self)
         for index in senders.indices { tickSender(index) }
-        guard age.isMultiple(of: 30) else { return }
+        guard age.isMultiple(of: 30), !isScripted else { return }
         checkReceivers()
         guard !isStoreAway, age.isMultiple(of: 90) || age == Self.end - 30 else { return }
         let listed = Alarm.listed(Array(store.alarms.values), store.shelvings(at: wall))

@@ -125,6 +125,10 @@ extension ConformanceCase {
             proven = new.first ?? proven
             try await store.markTaken(new, at: Make.time(50))
         }
+        limit.limitSince = Make.time(-7)
+        try await store.note(faults: [limit])
+        try await store.markTaken([proven], at: Make.time(50))
+        #expect(try await store.newFaults(limit: 10).map(\.limitSince) == [limit.limitSince])
         _ = try await store.delete(limit.series.device, isKnown: true)
         #expect(try await store.faults(everything) == [])
     }

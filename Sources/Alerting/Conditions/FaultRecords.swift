@@ -1,0 +1,84 @@
+import Core
+import Ports
+import Telemetry
+
+/// Tells the book what only the owners' records show of a fault (docs/develop/decisions/0042).
+enum FaultRecords {
+    /// Notes how far the readings of an alarm reach, and whether its end rests on part of an upload.
+    static func noteReach(of fault: AnomalyEpisode, _ book: inout AlarmBook, _ step: Step) {
+        guard fault.limitSince != nil, fault.start <= step.time else { return }
+        let (line, wait) = (
+            AlertLine(fault), fault.provenEnd == nil ? book.limits.proofAwaitedFor : book.limits.feedLagMax
+        )
+        let isAllOver = book.lines[line].allSatisfy(\.isOver)
+        for (index, entry) in book.lines[line].enumerated()
+        where entry.recordedThrough < fault.start && entry.isSame(fault) {
+            book.mark(at: index, in: line) {
+                $0.recordedThrough = fault.start
+                guard isAllOver, $0.isFromStore, $0.alert.through < fault.end ?? .distantFuture else { return }
+                $0.settlesAt = max($0.settlesAt, $0.knownSince.advanced(byMicroseconds: wait))
+            }
+        }
+    }
+
+    /// Of several ends of one breach, the earliest rests on the most readings. So a record that was taken before can only
+    /// shorten an alarm, as one that was still open then, or that a new sender has rebuilt from verdicts.
+    static func correctEnds(by look: AlertPoll, _ book: inout AlarmBook, _ step: inout Step) {
+        let (new, proven) = (Set(look.faults.map(\.id)), (look.faults + look.episodes).filter { $0.provenEnd != nil })
+        for fault in proven.sorted(by: {
+            ($1.end ?? .epoch, $1.limitSince ?? .epoch) < ($0.end ?? .epoch, $0.limitSince ?? .epoch)
+        }) {
+            let line = book.lines[AlertLine(fault)]
+            for (index, var entry) in line.enumerated()
+            where new.contains(fault.id) || fault.end ?? .epoch < entry.episode.end ?? .epoch {
+                guard entry.correct(by: fault, among: line) else {
+                    book.mark(at: index, in: AlertLine(fault)) { $0 = entry }
+                    continue
+                }
+                book.editIncidents { incidents, _, _ in incidents.correct(entry, from: line[index].episode.end) }
+                book.keep(entry, at: index, &step)
+            }
+        }
+    }
+
+    /// An alarm that ended while the clock was ahead only seems to cover the faults since.
+    static func beginIfCovered(_ fault: AnomalyEpisode, _ book: inout AlarmBook, _ step: inout Step) {
+        let fault = fault.with(end: fault.end.flatMap { $0 <= step.time ? $0 : nil })
+        let met = book.lines[AlertLine(fault)].filter { $0.isSame(fault) }
+        guard fault.start <= step.time, !met.isEmpty,
+            met.allSatisfy({
+                $0.endsInFuture(step.time) && $0.episode.start != fault.start && $0.alert.through != fault.start
+            })
+        else { return }
+        book.begin(Alert(fault, fate: .unwanted), .store, &step)
+    }
+
+    /// Only its record shows whether a fault began before a pause, or as the alarm of the other side ended.
+    static func noteBeginning(of fault: AnomalyEpisode, _ book: inout AlarmBook, _ step: inout Step) {
+        for (index, var entry) in book.lines[AlertLine(fault)].enumerated() {
+            let mayBeUntold = entry.fate == .muted || (entry.fate == .told && entry.alert.times > 1)
+            if mayBeUntold, entry.alert.deferred ?? .distantPast < fault.start, entry.isSame(fault),
+                book.context.pauses.interrupt(fault)
+            {
+                entry.alert.deferred = fault.start
+            } else if !entry.swing(to: Alert(fault, fate: .unwanted)) {
+                continue
+            }
+            book.keep(entry, at: index, &step)
+        }
+    }
+
+    /// Late and unscored readings show no end, so a fault in them may reach into an alarm that began later.
+    static func extendAlarm(backTo fault: AnomalyEpisode, _ book: inout AlarmBook, _ step: inout Step) {
+        let line = AlertLine(fault)
+        let met = book.lines[line].enumerated().filter { $1.isSame(fault) }
+        guard fault.limitSince != nil, fault.end ?? .distantFuture <= step.time,
+            case (let index, var first)? = met.min(by: { $0.element.episode.isBefore($1.element.episode) }),
+            first.fate.written != nil || (first.incident != nil && first.isOver), fault.start < first.episode.start,
+            first.episode.start.microseconds(since: fault.start) < book.limits.sameWithin
+        else { return }
+        first.episode = first.episode.with(start: fault.start, end: first.episode.end)
+        book.editIncidents { incidents, _, _ in incidents.correct(first, from: first.episode.end) }
+        book.keep(first, at: index, &step)
+    }
+}
