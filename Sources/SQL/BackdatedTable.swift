@@ -16,11 +16,15 @@ package enum BackdatedTable {
     )
 
     package static func clock(of log: LogID) -> SQLStatement {
-        ("SELECT clock_reached, backdated FROM checkpoints WHERE log = $1", [.log(log)])
+        let sql =
+            "SELECT clock_reached, backdated, (SELECT max(horizon) FROM checkpoints) FROM checkpoints WHERE log = $1"
+        return (sql, [.log(log)])
     }
 
     package static func clock(in row: some SQLRow) -> LogClock? {
-        LogClock(reached: Instant(microseconds: row.int64(0)), backdatedCount: row.int64(1))
+        LogClock(
+            reached: Instant(microseconds: row.int64(0)), backdatedCount: row.int64(1),
+            horizon: Instant(microseconds: row.int64(2)))
     }
 
     /// The statements that advance a log's clock over a commit, and note the backdated readings.
@@ -36,8 +40,11 @@ package enum BackdatedTable {
             ]
         }.filter { !$0.contains { $0.utf8.contains(0) } }
         let advance: SQLStatement = (
-            "UPDATE checkpoints SET clock_reached = $1, backdated = $2 WHERE log = $3",
-            [.int64(clock.reached.microseconds), .int64(clock.backdatedCount), .log(transaction.log)]
+            "UPDATE checkpoints SET clock_reached = $1, backdated = $2, horizon = $3 WHERE log = $4",
+            [
+                .int64(clock.reached.microseconds), .int64(clock.backdatedCount), .int64(clock.horizon.microseconds),
+                .log(transaction.log),
+            ]
         )
         return [advance]
             + SQLValue.parts(of: rows).map {

@@ -50,6 +50,6 @@ package struct AlertFilter: Hashable, Sendable {
             return true
         }
         let lasted = (alert.episode.end ?? time).microseconds(since: alert.episode.start)
-        return lasted >= after || lasted < -Alert.aheadMax
+        return lasted >= after || lasted < -(alert.isDoubtful ? after : Alert.aheadMax)
     }
 }

@@ -31,11 +31,19 @@ package struct BackdatedRun: Sendable {
         before later: [HistoryPoint], in slot: inout SlotCore, _ models: inout ModelRegistry, now: Moment,
         at wall: Instant
     ) -> [SilenceEnd]? {
+        if let step = ownersStep(in: slot, at: wall) {
+            return BackdatedRun(series: series, points: points, step: step).place(
+                before: later, in: &slot, &models, now: now, at: wall)
+        }
         guard RollCall.states(of: slot) != nil, var open = slot.takeOpen() else { return nil }
         defer { slot.state = .open(open) }
         let known = models.limits.limits(of: series)
         guard let last = points.last, points.allSatisfy(\.value.isFinite) else { return [] }
         var state = open.series[series] ?? SeriesState()
+        // After a clock that was ahead, logs also note recent readings, which the other searches find in their right place.
+        if step == .epoch, isRecent(at: wall), isRecent(at: state.time ?? wall), wall >= LogClock.datedFrom {
+            return []
+        }
         guard let time = state.time else {
             // `RollCall` gives the series a state, unless it was deleted.
             if slot.tombstones[series.device] == nil { slot.faults.take(check(points, before: &state, models, now)) }
@@ -76,6 +84,19 @@ package struct BackdatedRun: Sendable {
         // The live feed must not take a backdated value for the present one.
         slot.faults.news.rows.removeSubrange(rowsCount...)
         return ended + FoundReadings(name: series, points: since).judge(in: &slot, &open, &models, now, at: wall)
+    }
+
+    private func isRecent(at time: Instant) -> Bool {
+        points.allSatisfy { time.microseconds(since: $0.time) <= ReadingBatch.bufferedAgeMax }
+    }
+
+    /// A step that the log has not seen: by the owner's clock, the readings are recent and the state is of the future.
+    private func ownersStep(in slot: SlotCore, at wall: Instant) -> Instant? {
+        guard step == .epoch, isRecent(at: wall), let time = slot.series?[series]?.time, time > .epoch,
+            points.last?.time ?? wall <= wall,
+            time.microseconds(since: wall) > Alert.aheadMax
+        else { return nil }
+        return time
     }
 
     /// An owner that began with the wrong clock would check all history again, which seems to lie in its gap.

@@ -76,7 +76,9 @@ struct LimitReplay {
             return
         }
         // Records that are less than an hour apart show that their readings are one fault.
-        if let final, point.time.microseconds(since: faults.last?.start ?? .distantPast) >= AnomalyEpisode.sameWithin {
+        if let final,
+            point.time.microseconds(since: faults[endedCount...].last?.start ?? point.time) >= AnomalyEpisode.sameWithin
+        {
             faults.append(final)
         }
         if record.score > worst?.score ?? 0 { worst = record }

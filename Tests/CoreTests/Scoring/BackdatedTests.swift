@@ -57,7 +57,7 @@ struct BackdatedTests {
         owner.compare(for: 100)
         owner.store(9, crashes ? .normal : .unscored)
         owner.commit([(owner.time(), 9)], &clock)
-        #expect((clock == LogClock(reached: owner.time())) == (days == 3))
+        #expect((clock.reached == owner.time() && clock.backdatedCount < LogClock.backdatedMax) == (days == 3))
         if crashes { owner = owner.restarted(after: 10, for: 30) }
         OvertakenReadings.take(owner.stored, of: series, into: &owner.slot, owner.models)
         owner.compare(for: 100)
@@ -71,6 +71,30 @@ struct BackdatedTests {
         owner.commit([(owner.time(ago: 1_800_000_000), 9)], &clock)
         owner.compare(for: 100)
         #expect(Set(owner.faults.map(\.value)) == [9])
+    }
+
+    @Test(arguments: [false, true], [false, true]) func aReadingOfLastMonthIsFoundInANewLogAndInAFullOne(
+        isNew: Bool, isCorrected: Bool
+    ) {
+        var owner = quiet(at: 4)
+        var clock =
+            isNew
+            ? LogClock(horizon: owner.time()) : LogClock(reached: owner.time(), backdatedCount: LogClock.backdatedMax)
+        let time = owner.time(ago: 30 * 86_400)
+        owner = owner.restarted(after: isCorrected ? 600 : -30 * 86_400, for: 30)
+        owner.commit([(time, 9)], &clock)
+        owner.compare(for: 100)
+        #expect(Set(owner.faults.map(\.value)) == [9])
+        #expect(isCorrected || owner.slot.series?[series]?.value == 9)
+    }
+
+    @Test func aClockThatWasAheadMakesNoFaultOfAMissedBlip() {
+        var owner = quiet(at: 4)
+        var clock = LogClock(horizon: owner.time(ago: -30 * 86_400))
+        owner.hear(4)
+        owner.commit([(owner.time(ago: 5), 9)], &clock)
+        owner.compare(for: 100)
+        #expect(owner.faults == [])
     }
 
     @Test func theGoodValueAfterALateThawEndsIt() {

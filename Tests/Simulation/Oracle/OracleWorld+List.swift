@@ -54,6 +54,11 @@ extension OracleWorld {
             let isCovered = own.contains { alarm in
                 // After a step of the clock, only the order of events tells which faults an alarm covers.
                 guard weather.clockSteps.allSatisfy({ $0 > max(age, duty.span.upperBound) }) else {
+                    if let (at, start) = notes.extendedAt[alarm.id], at >= duty.span.lowerBound, from <= start,
+                        start < to
+                    {
+                        return true
+                    }
                     return !alarm.isOver
                         || ([alarm.id] + alarm.twins).contains { notes.turnedAt[$0]?.at ?? 0 >= duty.span.lowerBound }
                 }

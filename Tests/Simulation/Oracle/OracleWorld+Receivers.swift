@@ -21,6 +21,8 @@ struct OracleNotes {
     var shelvedAt: [Int: Int] = [:]
     var workedAt: [Int: Int] = [:]
     var allMutedAt: [Int] = []
+    /// When the store last saw each alarm take up an earlier fault.
+    var extendedAt: [AlertID: (at: Int, start: Instant)] = [:]
     /// The duties that a receiver has heard of.
     var met: Set<Pair> = []
     /// When the store last saw each alarm begin, return or end.
@@ -153,6 +155,9 @@ extension OracleWorld {
         for alert in change.alerts.compactMap({ store.alarms[$0.id]?.alert }) {
             let isOver = alert.episode.end != nil
             tell("row \(sender): \(words(alert.episode)), \(seconds(alert.through)) \(alert.priority) \(alert.fate)")
+            if notes.extendedAt[alert.id]?.start != alert.episode.start {
+                notes.extendedAt[alert.id] = (age, alert.episode.start)
+            }
             if let known = notes.turnedAt[alert.id], known.through == alert.through, known.isOver == isOver { continue }
             notes.turnedAt[alert.id] = (age, alert.through, isOver)
         }

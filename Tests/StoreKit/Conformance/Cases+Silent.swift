@@ -158,6 +158,11 @@ extension ConformanceCase {
         #expect(try await store.backdatedReadings(after: behind[0], limit: 1) == [notes[1]])
         try await store.forget(backdated: [behind[0], behind[2]])
         #expect(try await store.backdatedReadings(after: nil, limit: 9) == [notes[1]])
+
+        _ = try await receive("a", at: 200_000)
+        let missed = Make.reading(Make.series("z"), 5)
+        try await store.append([missed], to: Make.log(3), receivedAt: missed.time, verdicts: [.unscored])
+        #expect(try await store.backdatedReadings(after: behind[1], limit: 9).map(\.reading) == [missed])
     }
 
     private static func byRhythm(_ store: any Store) async throws {
