@@ -165,11 +165,12 @@ extension AlertEntry {
         else { return false }
         // An owner repeats a value whose `for` runs. Without an owner, the `for` of a milder limit runs out unseen.
         let age = step.moment.microseconds(since: heard)
+        let lasted = step.time.microseconds(since: episode.limitSince ?? alert.through)
         return context.valueLimits.limits(of: episode.series).contains {
             !$0.holds(row.value) && age < $0.patience + context.limits.standsFor
                 && ($0.id == (lastBreach ?? episode.finding).limitID || $0.finding(row.value).side != episode.limitSide
-                    || (age > 2 * SlotCore.roundEvery
-                        && step.time.microseconds(since: episode.limitSince ?? alert.through) >= $0.patience))
+                    || (lasted >= $0.patience
+                        && (age > 2 * SlotCore.roundEvery || lasted - $0.patience < 2 * SlotCore.roundEvery)))
         }
     }
 
@@ -178,7 +179,7 @@ extension AlertEntry {
     mutating func correct(by fault: AnomalyEpisode, among line: [AlertEntry]) -> Bool {
         guard var end = fault.provenEnd, let old = episode.end, episode.ending == nil || episode.ending == .swung,
             episode.isWatchedFault,
-            isSame(fault), seenThrough < end,
+            isSame(fault.with(start: fault.limitSince, end: end)), seenThrough < end,
             // A limit that was changed since says nothing about the past.
             fault.finding.limitID != episode.finding.limitID || fault.finding.bound == episode.finding.bound
         else { return false }

@@ -41,6 +41,25 @@ enum FaultRecords {
         }
     }
 
+    /// Gives an active alarm the earlier part of its breach, which has come late.
+    static func extendActive(backTo fault: AnomalyEpisode, _ book: inout AlarmBook, _ step: inout Step) {
+        for (index, var entry) in book.lines[AlertLine(fault)].enumerated()
+        where !entry.isOver && entry.fate.written != nil && !entry.episode.isOnOtherSide(of: fault) {
+            let old = entry.episode
+            guard let since = fault.limitSince, let known = old.limitSince,
+                since != known || fault.start < entry.alert.through,
+                old.start.microseconds(since: fault.start) < book.limits.sameWithin
+            else { continue }
+            entry.episode = old.with(
+                start: min(old.start, fault.start), peakOf: fault.score > old.score ? fault : nil, end: nil)
+            if fault.model == entry.episode.model, since < known || (since > known && entry.alert.corrections > 0) {
+                entry.episode.limitSince = since
+                entry.alert.corrections = min(entry.alert.corrections, .max - 1) + 1
+            }
+            if entry.episode != old { book.keep(entry, at: index, &step) }
+        }
+    }
+
     /// An alarm that ended while the clock was ahead only seems to cover the faults since.
     static func beginIfCovered(_ fault: AnomalyEpisode, _ book: inout AlarmBook, _ step: inout Step) {
         let fault = fault.with(end: fault.end.flatMap { $0 <= step.time ? $0 : nil })

@@ -32,6 +32,7 @@ struct OwnersWord {
         else { return false }
         // A breach that began after the end is a return of the alarm, unless the alarm has taken it up already.
         return since <= end || end <= breach || condition.isBehind
+            || end.microseconds(since: step.time) > Alert.aheadMax
     }
 
     /// Whether an end dates from before the clock went back, because the newest reading is earlier and an anomaly.
@@ -46,6 +47,22 @@ struct OwnersWord {
     func lasts(_ episode: AnomalyEpisode) -> Bool {
         guard episode.isSilenceOfSeries, let condition = conditions.all[episode.series] else { return false }
         return condition.isBehind && condition.row.metric.time == episode.start
+    }
+
+    /// Whether the owner confirms that the breach of this active alarm began at its `limitSince`.
+    func confirmsStart(of entry: AlertEntry) -> Bool {
+        guard let condition = conditions.all[entry.episode.series], !condition.isBehind, !entry.isOver else {
+            return false
+        }
+        return condition.breachedSince != nil && condition.breachedSince == entry.episode.limitSince
+    }
+
+    /// Whether a record is of the breach that lasts now. A late value beyond the limit may have a good verdict.
+    func isOfPresentBreach(_ fault: AnomalyEpisode) -> Bool {
+        guard let condition = conditions.all[fault.series], !condition.isBehind, fault.provenEnd == nil,
+            condition.row.metric.verdict.result == .anomaly, let since = condition.breachedSince
+        else { return false }
+        return since == fault.otherSince ?? fault.limitSince && fault.start <= condition.row.metric.time
     }
 
     /// Whether a series' silence seems to have ended before it was noticed, and its owner cannot be asked now.

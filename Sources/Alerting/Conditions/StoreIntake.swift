@@ -14,6 +14,9 @@ struct StoreIntake {
         guard watch.hasRestored else { return }
         // The records after an end that was too early are no return of its alarm.
         FaultRecords.correctEnds(by: look, &book, &step)
+        for fault in look.faults.filter(word.isOfPresentBreach).sorted(by: { $1.isBefore($0) }) {
+            FaultRecords.extendActive(backTo: fault, &book, &step)
+        }
         guard look.request.isFull else { return takeFaults(&book, &step) }
         // Do this first, so that incident members are not mistaken for separate episodes.
         for (id, episodes) in look.followed.sorted(by: { $0.key < $1.key }) {
@@ -50,9 +53,12 @@ struct StoreIntake {
         }
         var episode = word.lasts(episode) ? episode.with(end: nil) : episode
         // Each part of an upload takes its own first reading for the start of the breach.
-        if let since = episode.limitSince, episode.end != nil,
+        if let since = episode.limitSince,
             let known = book.lines[line].first(where: {
-                $0.isProven && !$0.endsInFuture(step.time) && $0.episode.model == episode.model && $0.isSame(episode)
+                ($0.isProven
+                    ? episode.end != nil : $0.alert.corrections > 0 && (!isUntaken || word.confirmsStart(of: $0)))
+                    && !$0.endsInFuture(step.time)
+                    && $0.episode.model == episode.model && $0.isSame(episode)
             })
         {
             episode.limitSince = min(since, known.episode.limitSince ?? since)
@@ -119,6 +125,15 @@ struct StoreIntake {
         }
     }
 
+    /// Whether a past fault seems to reach into a distant active alarm only because its end has yet to be uploaded.
+    private func awaitsEnd(_ fault: AnomalyEpisode, _ book: AlarmBook) -> Bool {
+        fault.end == nil
+            && book.lines[AlertLine(fault)].contains {
+                $0.fate == .told && word.confirmsStart(of: $0) && $0.episode.model == fault.model && $0.isSame(fault)
+                    && $0.isFar(from: fault.with(end: fault.start))
+            }
+    }
+
     /// Hears the faults that no alarm has taken yet, and marks those that one has by now.
     private func takeFaults(_ book: inout AlarmBook, _ step: inout Step) {
         for fault in look.faults.sorted(by: { $0.isBefore($1) }) {
@@ -127,6 +142,7 @@ struct StoreIntake {
                 step.changes.append(.taken(fault))
                 continue
             }
+            if awaitsEnd(fault, book) { continue }
             FaultRecords.beginIfCovered(fault, &book, &step)
             let dated = book.context.unpaused(fault, at: step.time)
             hear(dated, isUntaken: true, &book, &step)

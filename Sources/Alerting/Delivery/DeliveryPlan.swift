@@ -90,7 +90,7 @@ package final class DeliveryPlan {
 
     /// Whether the alarm came back just before a pause, and the target has heard nothing since its former end.
     private func hasMissedReturn(_ target: AlertTarget) -> Bool {
-        if let fault, conversations[target.id]?.lacks(fault) != false { return true }
+        if let fault, conversations[target.id]?.lacks(fault, limits) != false { return true }
         guard let deferred = alert.deferred, let last = conversations[target.id]?.messages.last else { return false }
         return last.key.event.isEnd && last.created < deferred && deferred <= time
     }

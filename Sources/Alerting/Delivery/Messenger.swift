@@ -77,7 +77,7 @@ struct Messenger: Hashable, Sendable {
         _ entry: AlertEntry, with fault: AnomalyEpisode, isNews: Bool, _ book: AlarmBook, _ step: inout Step
     ) {
         let told = outbox.conversations[entry.episode.id]
-        let lacks = book.context.settings.targets.map { told[$0.id]?.lacks(fault) }
+        let lacks = book.context.settings.targets.map { told[$0.id]?.lacks(fault, book.limits) }
         let isUntold = lacks.contains { $0 ?? entry.isOver }
         let alarm = isUntold ? Alarm(entry.alert) : book.context.alarm(of: entry.written(.told))
         guard entry.fate == .told,

@@ -6,7 +6,7 @@ import Telemetry
 /// A pause hides a broken limit for good only if that lay within it, whenever the readings come (docs/use/holds.md).
 package struct Pauses: Hashable, Sendable {
     /// How long the rest of an upload is awaited, in microseconds.
-    private static let uploadPatience: Int64 = 30_000_000
+    static let uploadPatience: Int64 = 30_000_000
 
     private let mutes: [Mute]
     private let shelvings: [DeviceID: [Shelving]]

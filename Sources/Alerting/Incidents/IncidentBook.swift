@@ -21,7 +21,12 @@ struct IncidentBook: Hashable, Sendable {
             step.effects.append(.note(.grouped))
         } else {
             let wait = min(episode.due.microseconds(since: episode.start) / 4, context.limits.silenceHoldMax)
-            let hold = line.kind.isOfDevice ? max(context.limits.holdBack, wait) : 0
+            // The rest of an upload may show that a past fault is the beginning of the active one.
+            let mayLast = lines[line].contains {
+                !$0.isOver && $0.fate == .told && $0.alert.priority >= entry.alert.priority && $0.isFar(from: episode)
+                    && episode.provenEnd == nil && !$0.episode.isOnOtherSide(of: episode)
+            }
+            let hold = mayLast ? Pauses.uploadPatience : line.kind.isOfDevice ? max(context.limits.holdBack, wait) : 0
             lines.gather(line, from: episode.start, until: step.moment.advanced(byMicroseconds: hold))
         }
         // Episodes truncated by the row limit only appear to start together.

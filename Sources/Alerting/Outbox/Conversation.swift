@@ -71,13 +71,18 @@ package struct Conversation: Hashable, Sendable {
         } ?? last
     }
 
-    /// Whether the receiver last heard of an end before this fault, or never of a limit or of its priority.
+    /// Whether the receiver last heard of an end before this fault, or never of a limit, its priority or so bad a value.
     /// Nil if it has heard nothing.
-    func lacks(_ fault: AnomalyEpisode) -> Bool? {
+    func lacks(_ fault: AnomalyEpisode, _ limits: AlertLimits) -> Bool? {
         guard !messages.isEmpty else { return nil }
         let starts = messages.filter { !$0.key.event.isEnd }
         if let lastWord, lastWord.key.event.isEnd, lastWord.created < fault.start { return true }
         if fault.what == .limit, !starts.isEmpty, !starts.contains(where: \.isOfLimit) { return true }
+        if fault.provenEnd != nil,
+            messages.allSatisfy({ $0.value.map { fault.isWorse(than: $0, times: limits.worseTimes) } == true })
+        {
+            return true
+        }
         return starts.compactMap(\.priority).max() ?? .high < fault.finding.priority
             ?? .low
     }

@@ -9,6 +9,7 @@ struct LimitReplay {
     /// The breaches at the mark, and at the last reading.
     private(set) var atMark: LimitWatch
     private(set) var last: LimitWatch
+    private(set) var hasSeenGoodValue = false
     /// The number of `faults` that are over.
     private var endedCount = 0
     private var newest: HistoryPoint?
@@ -36,6 +37,14 @@ struct LimitReplay {
         }
     }
 
+    /// The records of a breach that lasts at the last reading, if its alarm may lack a part of it.
+    var lastingRecords: [AnomalyEpisode] {
+        guard let since = last.runs.map(\.since).min(), isInOrder, last.isTold,
+            state.vigil?.lateFaults.spans.contains(where: { $0.upperBound >= since }) == true
+        else { return [] }
+        return faults[endedCount...] + [worst, final].compactMap(\.self)
+    }
+
     var lasting: [AnomalyEpisode] { (faults[endedCount...] + [worst].compactMap(\.self)).suffix(LimitWatch.countMax) }
 
     /// Lets the last value hold until just before this time.
@@ -57,7 +66,7 @@ struct LimitReplay {
         let broken = last.take(point.value, at: point.time, until: point.time, known, usual: state.usual)
         let hasSwung = last.isBreached && !last.continues(before) && known.allSatisfy(\.states.isEmpty)
         // An alarm goes on while the detector objects.
-        let isProof = isInOrder && (hasSwung || !last.isBreached) && (point.result != .anomaly || broken != nil)
+        let isProof = isInOrder && (hasSwung || (!last.isBreached && point.result != .anomaly))
         if !last.continues(before) {
             let more = [worst.take(), final.take()].compactMap(\.self)
             var ids = Set(faults[endedCount...].map(\.id))
@@ -67,7 +76,7 @@ struct LimitReplay {
             if isProof { end(at: point.time) }
             endedCount = faults.count
         }
-        newest = point
+        (newest, hasSeenGoodValue) = (point, hasSeenGoodValue || !last.isBreached)
         guard let broken = broken ?? brief(at: point) else { return }
         let verdict = state.verdict(on: point.value, at: point.time, breaking: broken.limit, isLate: false)
         let record = AnomalyEpisode(broken, in: series, point.value, at: point.time, verdict)

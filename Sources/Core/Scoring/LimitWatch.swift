@@ -103,16 +103,16 @@ extension LimitWatch {
 
     func begun(by time: Instant) -> LimitWatch { LimitWatch(breaches: breaches.filter { $0.since <= time }) }
 
-    /// Takes the start of each breach that also lasts in `other`, if that is earlier.
+    /// Takes the start of each breach that also lasts in `other`, if that is earlier or sure.
     /// - Parameter seenThrough: The time of the last reading that `other` has checked.
     /// - Returns: The breaches of `other` that last here.
-    mutating func adopt(from other: LimitWatch, seenThrough: Instant) -> [Run] {
+    mutating func adopt(from other: LimitWatch, seenThrough: Instant, isSure: Bool = false) -> [Run] {
         breaches.indices.compactMap { index in
             let own = breaches[index]
             guard own.since <= seenThrough,
                 let same = other.breaches.first(where: { $0.limit == own.limit && $0.isAbove == own.isAbove })
             else { return nil }
-            breaches[index].since = min(own.since, same.since)
+            breaches[index].since = isSure && own.isTold ? same.since : min(own.since, same.since)
             return Run(limit: own.limit, since: same.since)
         }
     }

@@ -140,9 +140,14 @@ extension SeriesState {
             replay.hold(until: .distantFuture)
             replay.end(at: last.time.advanced(byMicroseconds: 1))
         } else if hasMissed, !span.isBeforeStep {
-            span.adopted.formUnion(limits.adopt(from: replay.last, seenThrough: newest))
+            // A late good value may part the breach from an earlier one that it seemed to continue.
+            let isSure = waited && !isCut && !replay.lastingRecords.isEmpty && replay.hasSeenGoodValue
+            span.adopted.formUnion(limits.adopt(from: replay.last, seenThrough: newest, isSure: isSure))
         }
         if limits != before { unsaved.noteNews() }
+        if limits.told != before.told, !span.isBeforeStep, let since = limits.runs.map(\.since).min() {
+            keepVigil { $0.lateFaults.note(from: since, through: since) }
+        }
         guard let settled else {
             span.stored = span.stored ?? Vigil.Receipt(receivedAt: newest, moment: now)
             keepVigil { $0.rechecks[0] = span }
@@ -158,6 +163,9 @@ extension SeriesState {
             keepVigil { $0.lateFaults.note(faults) }
             unsaved.noteNews()
         }
+        let lasting =
+            span.missedThrough == nil
+            ? [] : replay.lastingRecords.filter { !faults.contains($0) }
         let isDone = span.isBeforeStep ? !isCut : settled >= span.through
         if span.missedThrough ?? .distantFuture <= settled { span.missedThrough = nil }
         // A whole page may have one time.
@@ -167,6 +175,6 @@ extension SeriesState {
         span.adopted = span.adopted.filter { replay.atMark.runs.contains($0) || replay.last.runs.contains($0) }
         if isDone, span.isBeforeStep { unsaved.noteNews() }
         keepVigil { $0.rechecks.replaceSubrange(0...0, with: isDone ? [] : [span]) }
-        return faults
+        return faults + lasting
     }
 }

@@ -83,6 +83,12 @@ struct AlarmActions: ActionService {
         guard let shown = Alarm.listed(rows, []).first(where: { $0.id == alarm.id }), shown.alert != row?.alert else {
             return nil
         }
+        // Late readings may yet part ended rows, and an act on the first covers the others unless they are worse.
+        if let own = row?.alert, shown.isOver, own.priority == shown.alert.priority,
+            !shown.alert.episode.hasGoneFurther(than: own.episode.value)
+        {
+            return nil
+        }
         _ = try await desk.record(AlertChange(alerts: [shown.alert]), at: clock.instant)
         return shown.alert
     }

@@ -170,13 +170,15 @@ struct Archive: ArchiveService {
         var rows = query
         rows.limit = min(
             query.limit.multipliedReportingOverflow(by: Self.anomalyRowsPerEpisode).partialValue, Self.anomalyRowsMax)
-        let episodes = AnomalyEpisode.joined(AnomalyEpisode.episodes(of: try await unstruck(rows)))
+        let records = try await store.faults(query)
+        let anomalous = ProvenRows.corrected(try await unstruck(rows), by: records)
+        let episodes = AnomalyEpisode.joined(AnomalyEpisode.episodes(of: anomalous))
         let silences = try await store.silences(query)
         let incidents = try await IncidentMembers(reader: desk.both, now: clock.instant).incidents(query).map(\.episode)
         // Most faults are also in the readings, and are listed once.
         var others = Dictionary(grouping: episodes, by: \.series)
         var faults: [AnomalyEpisode] = []
-        for fault in try await store.faults(query).reversed()
+        for fault in records.reversed()
         where fault.ending == nil && others[fault.series]?.contains(where: fault.overlaps) != true {
             others[fault.series, default: []].append(fault)
             faults.append(fault)

@@ -55,6 +55,14 @@ struct LateThawTests {
         #expect(site.alarm?.alert.episode.end == end)
     }
 
+    @Test func theEpisodeOfAnUploadHasTheProvenTimes() {
+        let (late, proven) = (thaw(of: "d", until: 0, isProven: false), thaw(of: "d", until: -400, isProven: true))
+        let row = AnomalyRow(
+            series: late.series, time: late.start, value: 9, score: late.score, model: late.model, normalAfter: nil)
+        let episodes = AnomalyEpisode.episodes(of: ProvenRows.corrected([row], by: [late, proven]))
+        #expect(episodes.map(\.start) == [proven.start] && episodes.map(\.end) == [proven.end])
+    }
+
     private func thaw(of device: String, until end: Double, isProven: Bool) -> AnomalyEpisode {
         let plain = AlertBench.episode(device, isProven ? -660 : -600, end)
         let limit = AlarmLimit(id: "l", metric: plain.series.metric, low: nil, high: 8)

@@ -55,13 +55,13 @@ import Testing
     func theOrderOfTheStoreMisleadsNoAlarm(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
 
     /// A clock that steps teaches no rhythm, and brings no old record back.
-    @Test(arguments: [1_059_216, 1_064_376, 1_065_264, 1_066_134, 1_081_231, 1_091_158, 1_096_629])
+    @Test(arguments: [1_059_216, 1_064_376, 1_065_264, 1_066_134, 1_081_231, 1_091_158, 1_096_629, 1_126_799])
     func aStepOfTheClockLeavesNoTrace(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
 
     @Test(arguments: [1_082_055, 1_083_995, 1_091_564, 1_094_076])
     func theEndOfALateFaultIsTold(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
 
-    @Test(arguments: [4, 34, 51, 90, 159, 168, 457, 671, 746, 1_237, 1_409, 2_232, 2_457])
+    @Test(arguments: [4, 10, 34, 51, 55, 90, 159, 168, 180, 290, 355, 457, 671, 746, 1_237, 1_409, 2_232, 2_457])
     func aDisorderlyUploadLeavesATrueRecord(seed: UInt64) { #expect(UploadWorld(seed: seed).findings == []) }
 
     /// A backlog meets planned work, a night, a seen alarm, a swing or a feed that lags.
@@ -72,7 +72,7 @@ import Testing
     func aHighAlarmThatIsBackGoesFirst(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
 
     /// A night ends, a device is back from a silence, or an owner dies.
-    @Test(arguments: [1_027_735, 1_033_245, 1_054_248])
+    @Test(arguments: [1_027_735, 1_033_245, 1_054_248, 1_136_930])
     func aWaitRunsOn(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
 
     @Test func aFormerAddressUndoesNoAcknowledgement() { expectNoFinding(in: OracleWorld(seed: 1_046_590)) }

@@ -54,13 +54,7 @@ extension OracleWorld {
             let isCovered = own.contains { alarm in
                 // After a step of the clock, only the order of events tells which faults an alarm covers.
                 guard weather.clockSteps.allSatisfy({ $0 > max(age, duty.span.upperBound) }) else {
-                    if let (at, start) = notes.extendedAt[alarm.id], at >= duty.span.lowerBound, from <= start,
-                        start < to
-                    {
-                        return true
-                    }
-                    return !alarm.isOver
-                        || ([alarm.id] + alarm.twins).contains { notes.turnedAt[$0]?.at ?? 0 >= duty.span.lowerBound }
+                    return !alarm.isOver || notes.hasTaken(alarm, faultOf: duty.span.lowerBound, stamps: (from, to))
                 }
                 return alarm.alert.episode.start < to && alarm.alert.episode.end ?? .distantFuture > from
             }

@@ -20,8 +20,6 @@ extension OracleWorld {
         if fault == .noTimer { owner?.limits = plant.endlessLimits }
     }
 
-    func crashOwner() { owner = nil }
-
     /// The state goes through its encoding. What waits for the store is still written, here by the new owner.
     func handOver() {
         let (old, new) = (Owner(name: "old", incarnation: 1), Owner(name: "new", incarnation: 1))

@@ -27,6 +27,22 @@ struct OracleNotes {
     var met: Set<Pair> = []
     /// When the store last saw each alarm begin, return or end.
     var turnedAt: [AlertID: (at: Int, through: Instant, isOver: Bool)] = [:]
+
+    mutating func note(stored alert: Alert, at age: Int) {
+        let (start, isOver) = (alert.episode.start, alert.episode.end != nil)
+        if extendedAt[alert.id]?.start != start { extendedAt[alert.id] = (age, start) }
+        if let known = turnedAt[alert.id], known.through == alert.through, known.isOver == isOver { return }
+        turnedAt[alert.id] = (age, alert.through, isOver)
+    }
+
+    /// Whether an alarm has changed since a fault began, in a way that can be its doing.
+    /// - Parameter stamps: The times of the fault's first reading, and of the one that ends it.
+    func hasTaken(_ alarm: Alarm, faultOf age: Int, stamps: (from: Instant, to: Instant)) -> Bool {
+        ([alarm.id] + alarm.twins).contains { id in
+            turnedAt[id]?.at ?? 0 >= age
+                || extendedAt[id].map { $0.at >= age && stamps.from <= $0.start && $0.start < stamps.to } == true
+        }
+    }
 }
 
 /// Checks what the receivers hear.
@@ -153,13 +169,8 @@ extension OracleWorld {
 
     func noteRecorded(_ change: AlertChange, fresh: Set<AlertDelivery.Key>, by sender: Int) {
         for alert in change.alerts.compactMap({ store.alarms[$0.id]?.alert }) {
-            let isOver = alert.episode.end != nil
             tell("row \(sender): \(words(alert.episode)), \(seconds(alert.through)) \(alert.priority) \(alert.fate)")
-            if notes.extendedAt[alert.id]?.start != alert.episode.start {
-                notes.extendedAt[alert.id] = (age, alert.episode.start)
-            }
-            if let known = notes.turnedAt[alert.id], known.through == alert.through, known.isOver == isOver { continue }
-            notes.turnedAt[alert.id] = (age, alert.through, isOver)
+            notes.note(stored: alert, at: age)
         }
         for delivery in change.deliveries where fresh.contains(delivery.key) && !delivery.body.isEmpty {
             if !senders[sender].unrecorded.contains(delivery.key) { order.note(stored: delivery.key, at: age) }

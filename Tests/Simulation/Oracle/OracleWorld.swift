@@ -150,7 +150,7 @@ package final class OracleWorld {
     private func begin(_ trouble: OracleWeather.Trouble) {
         if trouble == .ownerDown || trouble == .handOver { sources.loseOwner() }
         switch trouble {
-        case .ownerDown: crashOwner()
+        case .ownerDown: owner = nil
         case .handOver: handOver()
         case .senderDown: crashSender(0)
         case .twoSenders: startSender(1)

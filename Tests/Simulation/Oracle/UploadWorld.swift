@@ -19,6 +19,8 @@ package struct UploadWorld {
     private let order: Order
     /// The seconds between two parts of the upload.
     private let pause: Int
+    /// Whether the last thaw goes on in the live readings.
+    private let lasts: Bool
     private var thaws: [Thaw] = []
 
     package init(seed: UInt64, isTelling: Bool = false) {
@@ -26,6 +28,8 @@ package struct UploadWorld {
         (patience, order, pause) = (
             random.pick([0, 0, 300]), random.pick(Order.allCases), random.pick([0, 2, 30, 120])
         )
+        lasts = seed.isMultiple(of: 5)
+        let level = lasts ? 9 : OraclePlant.usual
         let series = Series(device: DeviceID(unchecked: "logger"), metric: Metric(unchecked: "cold"))
         var probe = OraclePlant.Probe(series: series, interval: Self.interval, route: .logger)
         probe.limits = [
@@ -34,7 +38,7 @@ package struct UploadWorld {
                 patience: OracleWorld.micro(patience), priority: .high)
         ]
         let live = stride(from: 0, to: OracleWorld.end, by: Self.interval).map {
-            OraclePlant.Sample(at: $0, value: OraclePlant.usual, arrival: $0)
+            OraclePlant.Sample(at: $0, value: level, arrival: $0)
         }
         probe.samples = (live + upload(of: past())).sorted { $0.arrival < $1.arrival }
         let at = Self.beginsAt + random.even(in: 12..<200 + 10 * pause)
@@ -56,10 +60,12 @@ package struct UploadWorld {
             }
         }
         for _ in 0...random.draw(below: 3) {
-            add(Array(repeating: OraclePlant.usual, count: random.pick([2, 10, 45])))
+            let isLasting = lasts && thaws.isEmpty
+            if !isLasting { add(Array(repeating: OraclePlant.usual, count: random.pick([2, 10, 45]))) }
             let values = (0..<random.pick([1, 2, 5, 12, 50])).map { _ in 9 + Double(random.draw(below: 400)) / 100 }
             add(values)
-            thaws.insert((end..<end + values.count * Self.interval, values.max() ?? 0), at: 0)
+            thaws.insert(
+                (end..<(isLasting ? OracleWorld.end : end + values.count * Self.interval), values.max() ?? 0), at: 0)
         }
         add([OraclePlant.usual, OraclePlant.usual])
         return samples.reversed()
@@ -83,7 +89,7 @@ package struct UploadWorld {
     /// A blip may be listed, because it seems to last while the reading after it is missing.
     private mutating func check(_ world: OracleWorld, isCalm: Bool) {
         func seconds(_ time: Instant?) -> Int {
-            time.map { Int($0.microseconds(since: world.weather.origin) / 1_000_000) } ?? .max
+            time.map { Int($0.microseconds(since: world.weather.origin) / 1_000_000) } ?? OracleWorld.end
         }
         let listed = Alarm.listed(Array(world.store.alarms.values), [])
         let heard = world.receivers[0].log
@@ -106,9 +112,13 @@ package struct UploadWorld {
                 "wrong limit_since: \(seconds(episode.limitSince))")
             expect(patience > 0 || episode.value == lasting.map(\.worst).max(), "wrong value: \(episode.value)")
             let messages = heard.filter { ([alarm.id] + alarm.twins).contains($0.key.alert) }
-            expect(messages.last?.key.event.isEnd == true, "an alarm is not told to its end: \(start)")
+            expect(messages.last?.key.event.isEnd == alarm.isOver, "wrong last word: \(start)")
+            expect(
+                !alarm.isOver || messages.contains { !episode.isWorse(than: $0.value, times: 3) },
+                "a much worse value is not told: \(start)")
             if isCalm, pause == 0, order == .oldestFirst || order == .newestFirst {
-                expect(messages.count { $0.key.event.isEnd } == 1, "an alarm is told twice: \(start)")
+                expect(
+                    messages.count { $0.key.event.isEnd } == (alarm.isOver ? 1 : 0), "an alarm is told twice: \(start)")
             }
             owed.removeAll { thaw in lasting.contains { $0 == thaw } }
         }
