@@ -183,7 +183,14 @@ extension AlertEntry {
             // A limit that was changed since says nothing about the past.
             fault.finding.limitID != episode.finding.limitID || fault.finding.bound == episode.finding.bound
         else { return false }
-        if line.contains(where: { old <= $0.episode.start && $0.episode.start < end }) { end = old }
+        if old < end,
+            line.contains(where: {
+                old < $0.episode.end ?? .distantFuture && $0.episode.start < end
+                    && (old <= $0.episode.start || !$0.episode.isOnOtherSide(of: episode))
+            })
+        {
+            end = old
+        }
         guard end <= old || !isProven else { return false }
         let since = fault.model == episode.model ? fault.limitSince : episode.limitSince
         provenEnd = end

@@ -71,15 +71,19 @@ struct OwnersWord {
             && conditions.all[episode.series] == nil
     }
 
-    /// Whether the episode is no news, and seems to last only because its end came after the clock went back.
+    /// Whether the episode is no news, and seems to last only because its limit is gone, or its end came after the clock went back.
     func isBygone(_ episode: AnomalyEpisode, isUntaken: Bool, in book: AlarmBook) -> Bool {
+        let follows = book.lines[AlertLine(episode)].contains { $0.isOver && $0.episode.start <= episode.start }
+        let isRepeat = episode.isWatchedFault && !isUntaken && follows
+        if isRepeat, episode.kind == .anomaly, episode.end == nil, book.context.isUnguarded(episode.series) {
+            return true
+        }
         guard episode.end == nil, let condition = conditions.all[episode.series], condition.isBehind,
             condition.row.metric.time < episode.start
         else { return false }
         guard episode.kind == .anomaly else { return !episode.isSilenceOfSeries && condition.device == .reporting }
-        return episode.isWatchedFault && !isUntaken
+        return isRepeat
             && (condition.breachedSince == nil || book.context.isOnOtherSide(condition.row.metric.value, of: episode))
-            && book.lines[AlertLine(episode)].contains { $0.isOver && $0.episode.start <= episode.start }
     }
 
     /// Ends the alarms whose end neither the live feed nor the store has shown. Both get until the next poll, because

@@ -14,7 +14,7 @@ struct StoreIntake {
         guard watch.hasRestored else { return }
         // The records after an end that was too early are no return of its alarm.
         FaultRecords.correctEnds(by: look, &book, &step)
-        for fault in look.faults.filter(word.isOfPresentBreach).sorted(by: { $1.isBefore($0) }) {
+        for fault in (look.faults + look.episodes).filter(word.isOfPresentBreach).sorted(by: { $1.isBefore($0) }) {
             FaultRecords.extendActive(backTo: fault, &book, &step)
         }
         guard look.request.isFull else { return takeFaults(&book, &step) }
@@ -127,9 +127,9 @@ struct StoreIntake {
 
     /// Whether a past fault seems to reach into a distant active alarm only because its end has yet to be uploaded.
     private func awaitsEnd(_ fault: AnomalyEpisode, _ book: AlarmBook) -> Bool {
-        fault.end == nil
+        fault.end == nil && word.conditions.all[fault.series]?.isBehind == false
             && book.lines[AlertLine(fault)].contains {
-                $0.fate == .told && word.confirmsStart(of: $0) && $0.episode.model == fault.model && $0.isSame(fault)
+                $0.fate == .told && !$0.isOver && $0.episode.model == fault.model && $0.isSame(fault)
                     && $0.isFar(from: fault.with(end: fault.start))
             }
     }

@@ -51,6 +51,10 @@ struct LateRun: Hashable, Sendable {
         let until = time.advanced(byMicroseconds: state.rhythm.isRegular ? state.rhythm.interval : 0)
         let broken = limits.take(reading.value, at: time, until: until, known, usual: state.usual)
         let past = limits.continues(before) ? [] : [fault.take(), worst.take()].compactMap(\.self)
+        for var ended in past where isInOrder && ended.start < time {
+            ended.provenEnd = isBreached ? nil : time
+            faults.append(ended)
+        }
         if let broken {
             let verdict = state.verdict(on: reading.value, at: time, breaking: broken.limit, isLate: true)
             let record = AnomalyEpisode(broken, in: reading.series, reading.value, at: time, verdict)
@@ -67,10 +71,6 @@ struct LateRun: Hashable, Sendable {
             holding: previous.value, from: previous.time, until: time, in: reading.series, before, known)
         if let held, isNeeded(held) { faults.append(held) }
         guard !isBreached else { return nil }
-        for var ended in past where isInOrder {
-            ended.provenEnd = time
-            faults.append(ended)
-        }
         return Verdict(result: .normal, score: 0, model: known[0].model, isLate: true)
     }
 

@@ -37,10 +37,23 @@ struct LimitReplay {
         }
     }
 
+    /// Leaves out what the owner reports itself, unless late readings may have parted that from the present breach since.
+    func faults(besides adopted: Set<LimitWatch.Run>) -> [AnomalyEpisode] {
+        let reported = known.flatMap { limit in
+            adopted.filter { $0.limit == limit.id }.map { (model: limit.model, since: $0.since) }
+        }
+        return faults.filter { fault in
+            guard let run = reported.first(where: { $0.model == fault.model && $0.since == fault.limitSince }) else {
+                return true
+            }
+            return isInOrder && fault.provenEnd != nil && state.vigil?.lateFaults.contains(run.since) == true
+        }
+    }
+
     /// The records of a breach that lasts at the last reading, if its alarm may lack a part of it.
     var lastingRecords: [AnomalyEpisode] {
         guard let since = last.runs.map(\.since).min(), isInOrder, last.isTold,
-            state.vigil?.lateFaults.spans.contains(where: { $0.upperBound >= since }) == true
+            state.lateStart != nil || state.vigil?.lateFaults.spans.contains(where: { $0.upperBound >= since }) == true
         else { return [] }
         return faults[endedCount...] + [worst, final].compactMap(\.self)
     }

@@ -55,6 +55,9 @@ extension SeriesState {
 
     /// Notes what the owner's clock shows of a step while no reading comes.
     mutating func watchClock(at wall: Instant) {
+        if vigil?.missedBehind?.microseconds(since: wall) ?? 0 > ReadingAge.lateMin {
+            keepVigil { $0.missedBehind = nil }
+        }
         guard vigil?.timeBeforeStep != nil, vigil?.hasStepped == false, isBeforeStep(at: wall) else { return }
         keepVigil { $0.hasStepped = true }
         unsaved.noteNews()

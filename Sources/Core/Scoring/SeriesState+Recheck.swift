@@ -89,8 +89,16 @@ extension SeriesState {
         let patience = min(known.map(\.patience).max() ?? 0, ReadingBatch.bufferedAgeMax)
         let isCovered = vigil?.rechecks.last.map { !$0.isBeforeStep && $0.from < late } == true
         let from = isCovered ? late : late.advanced(byMicroseconds: -patience)
-        suspect(from: from, limits.begun(by: from), through: time ?? late, isMissed: true)
+        suspect(from: from, through: time ?? late, isMissed: true)
         unsaved.noteNews()
+    }
+
+    /// The start of the present breach, if late readings have given it. Further ones may move it either way.
+    var lateStart: Instant? { limits.runs.map(\.since).filter { vigil?.lateFaults.contains($0) == true }.min() }
+
+    mutating func suspect(from: Instant, through: Instant, isMissed: Bool) {
+        let from = isMissed ? min(from, lateStart?.advanced(byMicroseconds: -1) ?? from) : from
+        suspect(from: from, limits.begun(by: from), through: through, isMissed: isMissed)
     }
 
     mutating func suspect(from: Instant, _ limits: LimitWatch, through: Instant, isMissed: Bool) {
@@ -153,12 +161,7 @@ extension SeriesState {
             keepVigil { $0.rechecks[0] = span }
             return []
         }
-        let reported = known.flatMap { limit in
-            span.adopted.filter { $0.limit == limit.id }.map { (model: limit.model, since: $0.since) }
-        }
-        let faults = replay.faults.filter { fault in
-            hasMissed && !reported.contains { $0.model == fault.model && $0.since == fault.limitSince }
-        }
+        let faults = hasMissed ? replay.faults(besides: span.adopted) : []
         if span.missedThrough != nil, !faults.isEmpty {
             keepVigil { $0.lateFaults.note(faults) }
             unsaved.noteNews()

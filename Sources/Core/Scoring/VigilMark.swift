@@ -33,7 +33,10 @@ enum VigilMark: String, CaseIterable {
     static func restore(in state: inout SeriesState) {
         guard state.limits.isBreached, let time = state.time else { return }
         var lateSince = time
-        for run in state.limits.remove(allCases.map(\.rawValue)) {
+        // The spans depend on the late faults.
+        for run in state.limits.remove([late, lateThrough].map(\.rawValue))
+            + state.limits.remove(allCases.map(\.rawValue))
+        {
             let mark = Self(rawValue: run.limit)
             switch mark {
             case .step: state.keepVigil { $0.timeBeforeStep = run.since }
@@ -44,8 +47,7 @@ enum VigilMark: String, CaseIterable {
                 state.keepVigil { $0.lateFaults.note(from: lateSince, through: run.since) }
             case .beforeStep: state.suspect(beforeStepFrom: run.since, state.limits.told, firstSeen: time)
             case .gap, .missed:
-                state.suspect(
-                    from: run.since, state.limits.begun(by: run.since), through: time, isMissed: mark == .missed)
+                state.suspect(from: run.since, through: time, isMissed: mark == .missed)
             case .floor, nil: break
             }
         }

@@ -55,13 +55,18 @@ import Testing
     func theOrderOfTheStoreMisleadsNoAlarm(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
 
     /// A clock that steps teaches no rhythm, and brings no old record back.
-    @Test(arguments: [1_059_216, 1_064_376, 1_065_264, 1_066_134, 1_081_231, 1_091_158, 1_096_629, 1_126_799])
+    @Test(arguments: [
+        1_059_216, 1_064_376, 1_065_264, 1_066_134, 1_081_231, 1_091_158, 1_096_629, 1_126_799, 1_150_272, 1_151_856,
+    ])
     func aStepOfTheClockLeavesNoTrace(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
 
     @Test(arguments: [1_082_055, 1_083_995, 1_091_564, 1_094_076])
     func theEndOfALateFaultIsTold(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
 
-    @Test(arguments: [4, 10, 34, 51, 55, 90, 159, 168, 180, 290, 355, 457, 671, 746, 1_237, 1_409, 2_232, 2_457])
+    @Test(arguments: [
+        4, 10, 34, 51, 55, 90, 159, 168, 180, 290, 355, 457, 671, 746, 1_237, 1_409, 2_232, 2_457, 4_120, 4_535, 4_615,
+        4_630, 5_765, 6_075,
+    ])
     func aDisorderlyUploadLeavesATrueRecord(seed: UInt64) { #expect(UploadWorld(seed: seed).findings == []) }
 
     /// A backlog meets planned work, a night, a seen alarm, a swing or a feed that lags.
