@@ -81,6 +81,7 @@ extension SQLDialect {
             addition(ofTime: "other_since", to: "faults"), addition(ofTime: "deferred_start", to: "alerts"),
             addition(ofTime: "proven_end", to: "faults"), addition(ofCount: "corrections", to: "alerts"),
             addition(ofCount: "corrections", to: "incident_members"), addition(ofCount: "horizon", to: "checkpoints"),
+            addition(ofCount: "is_scored", to: "unscored_spans"),
         ]
     }
 }

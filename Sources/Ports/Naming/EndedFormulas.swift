@@ -18,6 +18,10 @@ package struct EndedFormulas: Hashable, Sendable {
 
     package mutating func keep(where isKept: (Series) -> Bool) { ends = ends.filter { isKept($0.key) } }
 
+    package func devices(changedSince former: Self) -> [DeviceID] {
+        self == former ? [] : ends.filter { former.ends[$0.key] != $0.value }.keys.map(\.device)
+    }
+
     /// False once a later reading shows that the device sends this metric itself.
     package func contains(_ series: Series, newest time: Instant?) -> Bool {
         ends[series].map { (time ?? $0).microseconds(since: $0) <= Self.lagMax } ?? false

@@ -48,6 +48,17 @@ package struct ScoredBatch: Hashable, Sendable {
     }
 
     package var end: LogPosition { position + readings.count }
+
+    /// Whether a reading has missed its owner, or is late and may be part of a fault. No other search finds a late one if its
+    /// owner dies before it has saved its state.
+    package func awaitsOwner(_ index: Int) -> Bool {
+        guard verdicts.results[index] != .unscored else { return true }
+        guard verdicts.isLate[index],
+            readings.receivedAt.microseconds(since: readings.times[index]) <= ReadingBatch.bufferedAgeMax
+        else { return false }
+        return verdicts.results[index] == .anomaly
+            || AlarmLimit.priority(of: verdicts.models[Int(verdicts.modelIndices[index])]) != nil
+    }
 }
 
 /// Advances a log's checkpoint over the readings in `start..<end`, of which `damaged` were lost on disk.

@@ -161,7 +161,7 @@ package struct SavedRows: Sendable {
     package init() {}
 }
 
-/// The times of a series' readings that were stored `unscored`, and that no owner has looked at since.
+/// The times of a series' readings that its owner has yet to look at (`ScoredBatch.awaitsOwner`).
 package struct UnscoredSpan: Hashable, Sendable {
     /// The store's number of the series.
     package let id: Int64
@@ -169,8 +169,11 @@ package struct UnscoredSpan: Hashable, Sendable {
     package let times: ClosedRange<Instant>
     /// How many commits have added to it.
     package let revision: Int64
+    /// Whether all of them have a verdict, so that only limits need them.
+    package let isScored: Bool
 
-    package init(id: Int64, _ series: Series, times: ClosedRange<Instant>, revision: Int64) {
+    package init(id: Int64, _ series: Series, times: ClosedRange<Instant>, revision: Int64, isScored: Bool = false) {
+        self.isScored = isScored
         (self.id, self.series, self.times, self.revision) = (id, series, times, revision)
     }
 }

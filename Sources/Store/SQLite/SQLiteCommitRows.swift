@@ -1,5 +1,6 @@
 import Blocks
 import Ports
+import SQL
 import Telemetry
 
 /// One reading of a commit.
@@ -22,7 +23,7 @@ struct SQLiteCommitRow {
 struct SQLiteCommitRows {
     private(set) var rows: [SQLiteCommitRow] = []
     private(set) var reasons: [String] = []
-    private(set) var unscored: [(series: Int64, time: Int64)] = []
+    private(set) var unscored: [UnscoredTable.Note] = []
 
     init(reserving count: Int) {
         rows.reserveCapacity(count)
@@ -48,7 +49,10 @@ struct SQLiteCommitRows {
             }
             let reason = verdicts.reasons.isEmpty ? nil : verdicts.reasons[index]
             if let reason { reasons.append(reason) }
-            if verdicts.results[index] == .unscored { unscored.append((id, readings.times[index].microseconds)) }
+            let isScored = verdicts.results[index] != .unscored
+            if !isScored || verdicts.isLate[index], batch.awaitsOwner(index) {
+                unscored.append((id, readings.times[index].microseconds, isScored))
+            }
             // Adding 0 to the value turns −0 into 0.
             rows.append(
                 SQLiteCommitRow(

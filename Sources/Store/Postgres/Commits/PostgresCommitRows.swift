@@ -1,4 +1,5 @@
 import Ports
+import SQL
 import Telemetry
 
 /// One reading as a row of the table `readings`.
@@ -29,7 +30,7 @@ struct PostgresCommitRows {
     private(set) var rows: [PostgresCommitRow] = []
     private(set) var duplicates: UInt64 = 0
     private(set) var refused: [RefusedRow] = []
-    private(set) var unscored: [(series: Int64, time: Int64)] = []
+    private(set) var unscored: [UnscoredTable.Note] = []
 
     init(reserving count: Int) {
         rows.reserveCapacity(count)
@@ -69,7 +70,10 @@ struct PostgresCommitRows {
                 refused.append(RefusedRow(batch: number, index: index, reason: reason))
                 continue
             }
-            if verdicts.results[index] == .unscored { unscored.append((id, time.microseconds)) }
+            let isScored = verdicts.results[index] != .unscored
+            if !isScored || verdicts.isLate[index], batch.awaitsOwner(index) {
+                unscored.append((id, time.microseconds, isScored))
+            }
             rows.append(
                 PostgresCommitRow(
                     // Adding zero normalizes −0 to 0.

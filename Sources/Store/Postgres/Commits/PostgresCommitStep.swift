@@ -19,7 +19,7 @@ struct PostgresCommitStep {
     private var refusedByServer = 0
     /// The rows to insert, sorted by primary key.
     private var rows: [PostgresCommitRow] = []
-    private var unscored: [(series: Int64, time: Int64)] = []
+    private var unscored: [UnscoredTable.Note] = []
 
     init(_ transaction: StoreTransaction, on link: Link, cutsScores: Bool = false) {
         self.cutsScores = cutsScores
