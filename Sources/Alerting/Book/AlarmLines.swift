@@ -106,6 +106,15 @@ struct AlarmLines: Hashable, Sendable {
         held.insert(HeldEpisode(line: line, start: start, until: until), at: place)
     }
 
+    /// Forgets the unsent entry of a past fault, whose record comes again with each poll.
+    mutating func withdraw(heldFor fault: AnomalyEpisode) {
+        let line = AlertLine(fault)
+        guard let position = self[line].firstIndex(where: { $0.fate == .held && $0.isOver && $0.isSame(fault) }) else {
+            return
+        }
+        remove(at: position, in: line)
+    }
+
     mutating func moveHeld(in line: AlertLine, from old: Instant, to new: Instant) {
         for index in held.indices where held[index].line == line && held[index].start == old {
             held[index] = HeldEpisode(line: line, start: new, until: held[index].until)

@@ -220,6 +220,15 @@ struct AlertEntry: Hashable, Sendable {
                 && other.start.microseconds(since: self.seenThrough) >= AnomalyEpisode.sameWithin)
     }
 
+    /// Whether the end must be told at once. That of an upload waits for the upload's further faults.
+    func isReplaced(among others: [AlertEntry], _ context: AlarmContext) -> Bool {
+        let returns = isFromStore && others.contains { $0.fate == .held && $0.isOver && isContinued(by: $0, context) }
+        return others.contains {
+            let wasToldBefore = $0.fate == .told && $0.knownSince < knownSince && $0.isFar(from: episode)
+            return isReplaced(by: $0, context) && !wasToldBefore && !(returns && $0.isOver)
+        }
+    }
+
     /// The time of the last reading that is known to be part of the fault.
     var seenThrough: Instant { max(alert.through, episode.peak, episode.limitSince ?? .distantPast, recordedThrough) }
 }

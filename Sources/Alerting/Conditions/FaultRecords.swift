@@ -4,6 +4,28 @@ import Telemetry
 
 /// Tells the book what only the owners' records show of a fault (docs/develop/decisions/0042).
 enum FaultRecords {
+    /// The store ends a record at the next good verdict, and a value that swings to the other side has none.
+    static func endingAtSwings(_ look: AlertPoll, at now: Instant) -> AlertPoll {
+        let records = (look.faults + look.episodes).filter {
+            $0.limitSince != nil && $0.start <= now && look.conditions.all[$0.series]?.isBehind != true
+        }
+        let starts = Dictionary(grouping: records, by: \.series).mapValues {
+            Dictionary(grouping: $0, by: \.limitSide).mapValues { $0.map(\.start).sorted() }
+        }
+        func ended(_ fault: AnomalyEpisode) -> AnomalyEpisode {
+            guard fault.limitSince != nil, let side = fault.limitSide,
+                let others = starts[fault.series]?[side == .above ? .below : .above],
+                let swing = others[others.partitionPoint { $0 <= fault.start }...].first
+            else { return fault }
+            var ended = fault
+            ended.end = min(fault.end ?? swing, swing)
+            return ended
+        }
+        var new = look
+        (new.faults, new.episodes) = (look.faults.map(ended), look.episodes.map(ended))
+        return new
+    }
+
     /// Notes how far the readings of an alarm reach, and whether its end rests on part of an upload.
     static func noteReach(of fault: AnomalyEpisode, _ book: inout AlarmBook, _ step: Step) {
         guard fault.limitSince != nil, fault.start <= step.time else { return }
@@ -52,7 +74,10 @@ enum FaultRecords {
             else { continue }
             entry.episode = old.with(
                 start: min(old.start, fault.start), peakOf: fault.score > old.score ? fault : nil, end: nil)
-            if fault.model == entry.episode.model, since < known || (since > known && entry.alert.corrections > 0) {
+            // A graver limit may have been broken twice while a milder one's breach went on.
+            if fault.model == entry.episode.model, entry.alert.news?.start ?? .distantPast <= fault.start,
+                since < known || (since > known && entry.alert.corrections > 0)
+            {
                 entry.episode.limitSince = since
                 entry.alert.corrections = min(entry.alert.corrections, .max - 1) + 1
             }

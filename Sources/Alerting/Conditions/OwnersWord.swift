@@ -65,6 +65,17 @@ struct OwnersWord {
         return since == fault.otherSince ?? fault.limitSince && fault.start <= condition.row.metric.time
     }
 
+    /// Whether a past fault seems to reach into a distant active alarm. Only the rest of its upload can tell if it does.
+    func awaitsRest(of fault: AnomalyEpisode, in book: AlarmBook) -> Bool {
+        guard let condition = conditions.all[fault.series], !condition.isBehind, fault.provenEnd == nil,
+            fault.end == nil || condition.breachedSince ?? .distantFuture <= fault.start
+        else { return false }
+        return book.lines[AlertLine(fault)].contains {
+            $0.fate == .told && !$0.isOver && $0.episode.model == fault.model && !$0.episode.isOnOtherSide(of: fault)
+                && $0.isFar(from: fault.with(end: fault.start))
+        }
+    }
+
     /// Whether a series' silence seems to have ended before it was noticed, and its owner cannot be asked now.
     func awaits(_ episode: AnomalyEpisode) -> Bool {
         episode.isSilenceOfSeries && episode.end ?? .distantFuture < episode.peak && !conditions.isWhole

@@ -125,15 +125,6 @@ struct StoreIntake {
         }
     }
 
-    /// Whether a past fault seems to reach into a distant active alarm only because its end has yet to be uploaded.
-    private func awaitsEnd(_ fault: AnomalyEpisode, _ book: AlarmBook) -> Bool {
-        fault.end == nil && word.conditions.all[fault.series]?.isBehind == false
-            && book.lines[AlertLine(fault)].contains {
-                $0.fate == .told && !$0.isOver && $0.episode.model == fault.model && $0.isSame(fault)
-                    && $0.isFar(from: fault.with(end: fault.start))
-            }
-    }
-
     /// Hears the faults that no alarm has taken yet, and marks those that one has by now.
     private func takeFaults(_ book: inout AlarmBook, _ step: inout Step) {
         for fault in look.faults.sorted(by: { $0.isBefore($1) }) {
@@ -142,7 +133,12 @@ struct StoreIntake {
                 step.changes.append(.taken(fault))
                 continue
             }
-            if awaitsEnd(fault, book) { continue }
+            if word.awaitsRest(of: fault, in: book) {
+                book.editIncidents { _, lines, _ in lines.withdraw(heldFor: fault) }
+                // Waiting records must not crowd others out of a poll. The owner records a fault again when it finds its end.
+                if look.faults.count >= AlertPoll.Request.faultsMax { step.changes.append(.taken(fault)) }
+                continue
+            }
             FaultRecords.beginIfCovered(fault, &book, &step)
             let dated = book.context.unpaused(fault, at: step.time)
             hear(dated, isUntaken: true, &book, &step)

@@ -108,7 +108,7 @@ struct Messenger: Hashable, Sendable {
         }
         // The end comes before the start of an alarm that replaces this one, or the series' last word would be "over".
         // Any other held episode may continue this one.
-        let isReplaced = others.contains { entry.isReplaced(by: $0, book.context) }
+        let isReplaced = entry.isReplaced(among: others, book.context)
         let mayGoOn =
             entry.isOver
             && book.lines[line].contains { $0.fate == .held || (!$0.isOver && $0.episode.id == entry.episode.id) }

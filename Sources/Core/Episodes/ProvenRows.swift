@@ -5,6 +5,7 @@ import Telemetry
 package enum ProvenRows {
     /// - Returns: The rows with the ends and the readings that the owners have proved, newest first.
     package static func corrected(_ rows: [AnomalyRow], by faults: [AnomalyEpisode]) -> [AnomalyRow] {
+        guard faults.contains(where: { $0.provenEnd != nil }) else { return rows }
         let known = Set(rows.map { Reading(series: $0.series, time: $0.time, value: $0.value) })
         var (all, starts) = (rows, [Series: [Instant: Instant]]())
         for one in faults {
@@ -16,7 +17,6 @@ package enum ProvenRows {
                     series: one.series, time: one.start, value: one.value, score: one.score, model: one.model,
                     normalAfter: end, reason: one.reason))
         }
-        guard !starts.isEmpty else { return rows }
         let breaches = starts.mapValues { $0.map { (end: $0.key, since: $0.value) }.sorted { $0.end < $1.end } }
         for (index, row) in all.enumerated() {
             guard let own = breaches[row.series], let next = own[own.partitionPoint { $0.end <= row.time }...].first,

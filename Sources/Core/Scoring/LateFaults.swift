@@ -3,17 +3,21 @@ import Telemetry
 
 /// Where a series has faults that were found out of order. A further late reading there may change their alarms.
 struct LateFaults: Hashable, Sendable {
-    /// Faults that are close enough to be one alarm.
+    /// The records of one breach, or of neighbouring ones if there are too many.
     private struct Group: Hashable, Sendable {
         /// From the first to the last reading that is known to break a limit.
         var times: ClosedRange<Instant>
         var end = Instant.distantFuture
+
+        mutating func add(_ other: Group) {
+            if other.times.upperBound > times.upperBound { end = other.end }
+            times = min(other.times.lowerBound, times.lowerBound)...max(other.times.upperBound, times.upperBound)
+        }
     }
 
-    /// Groups are an hour apart, and only a day's late readings are checked.
-    private static let groupsMax = 24
+    private static let groupsMax = 64
 
-    /// The last one to change comes first.
+    /// In the order of their times.
     private var groups: [Group] = []
 
     var spans: [ClosedRange<Instant>] { groups.map(\.times) }
@@ -31,18 +35,34 @@ struct LateFaults: Hashable, Sendable {
 
     mutating func note(from: Instant, through: Instant, end: Instant? = nil) {
         let from = min(from, through)
-        let near =
-            from.advanced(
-                byMicroseconds: -AnomalyEpisode.sameWithin)...through.advanced(
-                byMicroseconds: AnomalyEpisode.sameWithin)
         var new = Group(times: from...through, end: end ?? .distantFuture)
-        for old in groups where old.times.overlaps(near) {
-            if old.times.upperBound > new.times.upperBound { new.end = old.end }
-            new.times =
-                min(old.times.lowerBound, new.times.lowerBound)...max(old.times.upperBound, new.times.upperBound)
-        }
-        groups = [new] + groups.filter { !$0.times.overlaps(near) }.prefix(Self.groupsMax - 1)
+        for old in groups where old.times.overlaps(from...through) { new.add(old) }
+        groups.removeAll { $0.times.overlaps(new.times) }
+        groups.insert(new, at: groups.partitionPoint { $0.times.lowerBound < from })
+        guard groups.count > Self.groupsMax else { return }
+        let gaps = zip(groups, groups.dropFirst()).map { $1.times.lowerBound.microseconds(since: $0.times.upperBound) }
+        let closest = gaps.indices.min { gaps[$0] < gaps[$1] } ?? 0
+        let next = groups.remove(at: closest + 1)
+        groups[closest].add(next)
     }
 
     mutating func forget(before time: Instant) { groups.removeAll { $0.times.upperBound < time } }
+}
+
+/// Each group is written as three times.
+extension LateFaults {
+    private static let groupBytes = 24
+    static let encodedCountMax = groupsMax * groupBytes
+
+    func encoded() -> [UInt8] {
+        groups.flatMap { [$0.times.lowerBound, $0.times.upperBound, $0.end] }.flatMap { Rhythm.bytes($0.microseconds) }
+    }
+
+    init(decoding bytes: ArraySlice<UInt8>) {
+        var rest = bytes.prefix(Self.encodedCountMax)
+        while rest.count >= Self.groupBytes {
+            let times = (0..<3).map { _ in Instant(microseconds: Rhythm.number(&rest)) }
+            groups.append(Group(times: times[0]...max(times[0], times[1]), end: times[2]))
+        }
+    }
 }

@@ -16,16 +16,18 @@ struct LateRun: Hashable, Sendable {
     }
 
     private static let stretchesMax = 256
+    private static let recordsMax = 64
 
     private var limits = LimitWatch()
     private var recorded: Set<Stretch> = []
     private var last: Reading?
     private var heardAt: Moment
-    /// The last record of the present breach, and its worst reading.
-    @IndirectOptional private var fault: AnomalyEpisode?
-    @IndirectOptional private var worst: AnomalyEpisode?
+    /// Those of the present breach.
+    private var records: [AnomalyEpisode] = []
+    @Indirect private var peak = BreachPeak()
     /// Whether the run has come oldest first and begun in no known fault, so that it sees whole breaches.
     private var isInOrder: Bool
+    private var isNewestFirst = true
 
     init(at now: Moment, isInFault: Bool) { (heardAt, isInOrder) = (now, !isInFault) }
 
@@ -43,35 +45,50 @@ struct LateRun: Hashable, Sendable {
     ) -> Verdict? {
         let (before, previous, time) = (limits, exchange(&last, with: reading) ?? reading, reading.time)
         (heardAt, isInOrder) = (now, isInOrder && previous.time <= time)
+        isNewestFirst = isNewestFirst && time <= previous.time
         // Readings that are far apart may be of two faults, with the good ones between them still to come.
         if time.microseconds(since: previous.time).magnitude > AnomalyEpisode.gapMax {
-            (limits, fault, worst) = (LimitWatch(), nil, nil)
+            (limits, records, peak) = (LimitWatch(), [], BreachPeak())
         }
         // The value of a regular series has held for its interval, even if the next reading came in time.
         let until = time.advanced(byMicroseconds: state.rhythm.isRegular ? state.rhythm.interval : 0)
         let broken = limits.take(reading.value, at: time, until: until, known, usual: state.usual)
-        let past = limits.continues(before) ? [] : [fault.take(), worst.take()].compactMap(\.self)
-        for var ended in past where isInOrder && ended.start < time {
-            ended.provenEnd = isBreached ? nil : time
-            faults.append(ended)
+        if broken == nil || !limits.continues(before), previous.time < time, before.isBreached,
+            let held = before.broken(
+                holding: previous.value, from: previous.time, until: time, known, usual: state.usual)
+        {
+            take(previous, held, in: state, &faults)
         }
+        if !limits.continues(before) { faults += finish(at: time, in: state) }
         if let broken {
-            let verdict = state.verdict(on: reading.value, at: time, breaking: broken.limit, isLate: true)
-            let record = AnomalyEpisode(broken, in: reading.series, reading.value, at: time, verdict)
-            if broken.isNew || time.microseconds(since: fault?.start ?? time).magnitude >= Self.recordEvery {
-                fault = record
-                if isNeeded(record) { faults.append(record) }
-            } else if record.score > max(worst?.score ?? 0, fault?.score ?? 0) {
-                worst = record
-            }
-            return verdict
+            take(reading, broken, in: state, &faults)
+            return state.verdict(on: reading.value, at: time, breaking: broken.limit, isLate: true)
         }
-        guard previous.time < time, before.isBreached else { return nil }
-        let held = state.fault(
-            holding: previous.value, from: previous.time, until: time, in: reading.series, before, known)
-        if let held, isNeeded(held) { faults.append(held) }
-        guard !isBreached else { return nil }
+        if let waiting = limits.mildest(of: known) { peak.take(reading, waitingFor: waiting) }
+        guard previous.time < time, before.isBreached, !isBreached else { return nil }
         return Verdict(result: .normal, score: 0, model: known[0].model, isLate: true)
+    }
+
+    private mutating func take(
+        _ reading: Reading, _ broken: LimitWatch.Broken, in state: SeriesState, _ faults: inout [AnomalyEpisode]
+    ) {
+        peak.take(reading, breaking: broken)
+        guard
+            broken.isNew
+                || reading.time.microseconds(since: records.last?.start ?? reading.time).magnitude >= Self.recordEvery
+        else { return }
+        let record = state.record(of: reading, broken)
+        records = records.suffix(Self.recordsMax - 1) + [record]
+        if isNeeded(record) { faults.append(record) }
+    }
+
+    /// The records that complete a breach, now that a reading of this time is no part of it.
+    private mutating func finish(at time: Instant, in state: SeriesState) -> [AnomalyEpisode] {
+        defer { (records, peak) = ([], BreachPeak()) }
+        guard isInOrder else { return isNewestFirst ? peak.lastRecord(in: state) : [] }
+        var all = (records + peak.worstRecord(in: state).filter { !records.contains($0) }).filter { $0.start < time }
+        for index in all.indices where !isBreached || all[index].limitSide != nil { all[index].provenEnd = time }
+        return all
     }
 
     private mutating func isNeeded(_ record: AnomalyEpisode) -> Bool {

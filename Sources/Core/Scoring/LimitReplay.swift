@@ -13,9 +13,9 @@ struct LimitReplay {
     /// The number of `faults` that are over.
     private var endedCount = 0
     private var newest: HistoryPoint?
-    /// The worst and the last reading of the present breach. They get records of their own when it ends.
-    private var worst: AnomalyEpisode?
-    private var final: AnomalyEpisode?
+    private var peak = BreachPeak()
+    /// Whether the present breach may have an alarm however brief it is, because it seemed to last while readings were missing.
+    private var isLate = false
     private let isInOrder: Bool
     private let state: SeriesState
     private let series: Series
@@ -52,21 +52,22 @@ struct LimitReplay {
 
     /// The records of a breach that lasts at the last reading, if its alarm may lack a part of it.
     var lastingRecords: [AnomalyEpisode] {
-        guard let since = last.runs.map(\.since).min(), isInOrder, last.isTold,
+        guard let since = last.since, isInOrder, last.isTold,
             state.lateStart != nil || state.vigil?.lateFaults.spans.contains(where: { $0.upperBound >= since }) == true
         else { return [] }
-        return faults[endedCount...] + [worst, final].compactMap(\.self)
+        return faults[endedCount...] + peak.worstRecord(in: state) + peak.lastRecord(in: state)
     }
 
-    var lasting: [AnomalyEpisode] { (faults[endedCount...] + [worst].compactMap(\.self)).suffix(LimitWatch.countMax) }
+    var lasting: [AnomalyEpisode] { (faults[endedCount...] + peak.worstRecord(in: state)).suffix(LimitWatch.countMax) }
 
     /// Lets the last value hold until just before this time.
     mutating func hold(until next: Instant) {
         guard let newest, last.isBreached else { return }
-        let held = state.fault(holding: newest.value, from: newest.time, until: next, in: series, last, known)
-        faults += held.map { [$0] } ?? []
         let until = max(newest.time, next.advanced(byMicroseconds: -1))
-        _ = last.take(newest.value, at: newest.time, until: until, known, usual: state.usual)
+        guard let held = last.take(newest.value, at: newest.time, until: until, known, usual: state.usual), held.isNew
+        else { return }
+        faults.append(state.record(of: reading(at: newest), held))
+        if isInOrder { peak.take(reading(at: newest), breaking: held) }
     }
 
     mutating func end(at time: Instant) {
@@ -81,7 +82,8 @@ struct LimitReplay {
         // An alarm goes on while the detector objects.
         let isProof = isInOrder && (hasSwung || (!last.isBreached && point.result != .anomaly))
         if !last.continues(before) {
-            let more = [worst.take(), final.take()].compactMap(\.self)
+            let more = peak.worstRecord(in: state) + peak.lastRecord(in: state)
+            peak = BreachPeak()
             var ids = Set(faults[endedCount...].map(\.id))
             if isProof { faults += more.filter { ids.insert($0.id).inserted } }
         }
@@ -90,27 +92,21 @@ struct LimitReplay {
             endedCount = faults.count
         }
         (newest, hasSeenGoodValue) = (point, hasSeenGoodValue || !last.isBreached)
-        guard let broken = broken ?? brief(at: point) else { return }
-        let verdict = state.verdict(on: point.value, at: point.time, breaking: broken.limit, isLate: false)
-        let record = AnomalyEpisode(broken, in: series, point.value, at: point.time, verdict)
-        if broken.isNew { faults.append(record) }
-        guard isInOrder, endedCount < faults.count || state.vigil?.lateFaults.contains(point.time) == true else {
-            return
-        }
+        guard let beyond = broken ?? last.mildest(of: known) else { return }
+        isLate = (isLate && last.continues(before)) || state.vigil?.lateFaults.contains(point.time) == true
+        guard broken != nil || isLate else { return peak.take(reading(at: point), waitingFor: beyond) }
+        if beyond.isNew { faults.append(state.record(of: reading(at: point), beyond)) }
+        guard isInOrder, endedCount < faults.count || isLate else { return }
         // Records that are less than an hour apart show that their readings are one fault.
-        if let final,
-            point.time.microseconds(since: faults[endedCount...].last?.start ?? point.time) >= AnomalyEpisode.sameWithin
+        if point.time.microseconds(since: faults[endedCount...].last?.start ?? point.time) >= AnomalyEpisode.sameWithin
         {
-            faults.append(final)
+            faults += peak.lastRecord(in: state)
         }
-        if record.score > worst?.score ?? 0 { worst = record }
-        final = record
+        peak.take(reading(at: point), breaking: beyond)
     }
 
-    /// A breach that seemed to last while readings were missing. Its alarm needs the true end, however soon that came.
-    private func brief(at point: HistoryPoint) -> LimitWatch.Broken? {
-        guard let run = last.runs.last, state.vigil?.lateFaults.contains(point.time) == true else { return nil }
-        return known.first { $0.id == run.limit }.map { LimitWatch.Broken(limit: $0, since: run.since, isNew: false) }
+    private func reading(at point: HistoryPoint) -> Reading {
+        Reading(series: series, time: point.time, value: point.value)
     }
 
     /// Leaves out the first of each run of a sensor's errors, as the owner does.

@@ -24,7 +24,7 @@ struct LimitWatch: Hashable, Sendable {
     var isBreached: Bool { !breaches.isEmpty }
 
     /// A limit that has been broken for longer than its `for`.
-    struct Broken {
+    struct Broken: Hashable, Sendable {
         let limit: AlarmLimit
         /// The time of the reading that broke it.
         let since: Instant
@@ -66,6 +66,22 @@ struct LimitWatch: Hashable, Sendable {
         return gravest
     }
 
+    /// The mildest limit that the last value is beyond.
+    func mildest(of limits: [AlarmLimit]) -> Broken? {
+        guard let breach = breaches.last else { return nil }
+        return limits.first { $0.id == breach.limit }.map { Broken(limit: $0, since: breach.since, isNew: false) }
+    }
+
+    /// The limit whose `for` runs out while a value holds until just before the next reading.
+    func broken(
+        holding value: Double, from time: Instant, until next: Instant, _ limits: [AlarmLimit],
+        usual: (mean: Double, width: Double)
+    ) -> Broken? {
+        var watch = self
+        let until = max(time, next.advanced(byMicroseconds: -1))
+        return watch.take(value, at: time, until: until, limits, usual: usual).flatMap { $0.isNew ? $0 : nil }
+    }
+
     /// When the next `for` runs out if the value holds.
     func nextDue(_ limits: [AlarmLimit]) -> Instant? {
         breaches.lazy.filter { !$0.isTold }.compactMap { breach in
@@ -91,6 +107,8 @@ extension LimitWatch {
     }
 
     var runs: [Run] { breaches.map { Run(limit: $0.limit, since: $0.since) } }
+
+    var since: Instant? { breaches.lazy.map(\.since).min() }
 
     /// The earliest start of a breach whose `for` still runs.
     var waitingSince: Instant? { breaches.lazy.filter { !$0.isTold }.map(\.since).min() }

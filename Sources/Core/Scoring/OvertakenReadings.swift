@@ -2,7 +2,7 @@ package import Detection
 package import Ports
 package import Telemetry
 
-/// Checks the unscored readings of a watched series that are not newer than its state. Every other search begins after that.
+/// Checks the unscored and late readings of a watched series that are not newer than its state. Every other search begins after that.
 package enum OvertakenReadings {
     /// The part of a span to read. Older readings are history, or come as a `BackdatedRun`.
     package static func times(
@@ -14,6 +14,11 @@ package enum OvertakenReadings {
         let day =
             time.advanced(byMicroseconds: -ReadingBatch.bufferedAgeMax)...max(time, state.vigil?.timeBeforeStep ?? time)
         return span.overlaps(day) ? span.clamped(to: day) : nil
+    }
+
+    /// Whether the store's note can go, because the next owner would learn from the saved state what is left to check.
+    package static func areKept(of series: Series, in slot: SlotCore) -> Bool {
+        slot.series?[series]?.vigil?.hasUnsavedSpan != true
     }
 
     /// A value that breaks a limit has its span checked again. If it has the time of the newest, it replaces a good value.
@@ -29,11 +34,20 @@ package enum OvertakenReadings {
             open.series[series]?.keepVigil { $0.missedBehind = last.time }
         }
         let waiting = state.vigil?.rechecks ?? []
-        if let first = breaches.first(where: { point in
-            !waiting.contains { $0.from <= point.time && point.time <= $0.through }
-        }), first.time < time {
-            open.series[series]?.suspect(lateAt: first.time, known)
+        let scoredAfter = max(state.vigil?.importedThrough ?? .distantPast, state.vigil?.timeBeforeStep ?? .distantPast)
+        let starts = points.compactMap { point -> Instant? in
+            let isUnscored = point.result == .unscored
+            guard point.time < time, isUnscored || point.time > scoredAfter else { return nil }
+            let start =
+                state.vigil?.lateFaults.start(changedAt: point.time)
+                ?? (known.areBroken(by: point.value) ? point.time : nil)
+            return start.flatMap { start in
+                waiting.contains {
+                    $0.from <= start && point.time <= $0.through && (isUnscored || $0.missedThrough != nil)
+                } ? nil : start
+            }
         }
+        if let first = starts.min() { open.series[series]?.suspect(lateAt: first, known) }
         guard !known.areBroken(by: state.value), let tie = breaches.last(where: { $0.time == time }) else { return }
         Replacement(Reading(series: series, time: time, value: tie.value), state.verdict).apply(
             to: &open, &slot.faults, models)

@@ -32,7 +32,7 @@ package struct SeriesCondition: Hashable, Sendable {
             metric: name.metric, value: state.heldValue, verdict: state.verdict, time: time, isSilent: false)
         row.verdict.isLate = row.verdict.isLate || state.isAwaited
         self.init(LiveReading(device: name.device, metric: row))
-        breachedSince = state.verdict.isLate ? nil : state.limits.runs.map(\.since).min()
+        breachedSince = state.verdict.isLate ? nil : state.limits.since
         (self.device, isBehind) = (device, state.isBehindStep)
         let isOverdue = wall.microseconds(since: state.lastHeard).magnitude > state.silentAfter
         series =

@@ -13,12 +13,14 @@ extension SeriesState {
     private static let limitsMark: UInt8 = 0xFC
     /// Marks the watch of states, which has a two-byte length prefix too.
     private static let statesMark: UInt8 = 0xFA
-    /// Mark the trend and the context, which are written like the states.
+    /// Mark the trend, the context and the late faults, which are written like the states.
     private static let trendMark: UInt8 = 0xF9
     private static let contextMark: UInt8 = 0xF8
+    private static let lateMark: UInt8 = 0xF7
     static let bytesMax =
         3 + DetectorState.encodedCountMax + 2 + Rhythm.encodedCountMax + 3 + LimitWatch.encodedCountMax
-        + 3 + StateWatch.encodedCountMax + 3 + LimitForecast.encodedCountMax + 3 + ContextModel.encodedCountMax
+        + 3 + StateWatch.encodedCountMax + 3 + LimitForecast.encodedCountMax + 3 + ContextModel.encodedCountMax + 3
+        + LateFaults.encodedCountMax
         + DevicePanel.encodedCountMax
 
     /// The encoded state. Without rhythm, breaches or panel it is the bare detector state, as in 0.1.
@@ -26,6 +28,7 @@ extension SeriesState {
         let detector = detector.encoded()
         var rest = panel?.encoded() ?? []
         for (mark, part) in [
+            (Self.lateMark, vigil?.lateFaults.encoded() ?? []),
             (Self.contextMark, context?.encoded() ?? []), (Self.trendMark, trend?.encoded() ?? []),
             (Self.statesMark, states?.encoded() ?? []),
             (Self.limitsMark, VigilMark.limits(of: self).encoded()),
@@ -44,6 +47,7 @@ extension SeriesState {
 
     /// The row for the store. The state then counts as written.
     mutating func takeRow(of series: Series) -> LatestRow {
+        if hasVigil { keepVigil { $0.hasUnsavedSpan = false } }
         defer { (unsaved, isHeard) = (UnsavedChanges(), false) }
         return row(of: series)
     }
@@ -64,7 +68,7 @@ extension SeriesState {
         3 + detector.encodedCount + 2 + Rhythm.encodedCountMax + 3 + VigilMark.limits(of: self).encoded().count
             + (states == nil ? 0 : 3 + StateWatch.encodedCountMax)
             + (hasTrend ? 3 + LimitForecast.encodedCountMax : 0)
-            + (context.map { 3 + $0.encodedCount } ?? 0)
+            + (context.map { 3 + $0.encodedCount } ?? 0) + (vigil.map { 3 + $0.lateFaults.encoded().count } ?? 0)
             + (panel?.watch == nil ? 0 : DevicePanel.encodedCountMax)
     }
 
@@ -78,6 +82,7 @@ extension SeriesState {
         var states: StateWatch?
         var trend: LimitForecast?
         var context: ContextModel?
+        var lateFaults: LateFaults?
         var panel: DevicePanel?
     }
 
@@ -104,6 +109,7 @@ extension SeriesState {
         known.states = part(statesMark).flatMap(StateWatch.init(decoding:))
         known.trend = part(trendMark).flatMap(LimitForecast.init(decoding:))
         known.context = part(contextMark).flatMap(ContextModel.init(decoding:))
+        known.lateFaults = part(lateMark).map(LateFaults.init(decoding:))
         known.panel = DevicePanel(decoding: rest)
         return known
     }

@@ -2,71 +2,6 @@ import Detection
 import Ports
 import Telemetry
 
-/// What an owner notes about a watched series between its readings. Only its `VigilMark`s are stored and handed over.
-struct Vigil: Hashable, Sendable {
-    struct Receipt: Hashable, Sendable {
-        let receivedAt: Instant
-        let moment: Moment
-    }
-
-    /// How long the newest value had held at `heardAt`, in microseconds.
-    var heldFor: Int64 = 0
-    /// The series' own silence, once that is reported.
-    @IndirectOptional var silence: Finding?
-    /// When the series was last found to have ended (`NameCatalogue.hasEnded`).
-    var restedAt: Moment?
-    /// Whether a reading has come since then, which no formula can have given.
-    var hasOutlivedEnd = false
-    var late: LateRun?
-    var lateFaults = LateFaults()
-    /// Whether the last late reading was a sensor's error.
-    var wasLateError = false
-    /// The first late reading that may come from a node whose clock is behind.
-    var behind: Receipt?
-    /// The newest time before a clock went back. Stored readings up to then say nothing about the present.
-    var timeBeforeStep: Instant?
-    /// Whether the owner's own clock has shown that time to be of the future. The state then replaces a stored one.
-    var hasStepped = false
-    /// The owner's clock at the arrival of the newest reading, while there is a `timeBeforeStep`.
-    private var arrivedAt: Instant?
-    /// The last timestamp of a device's fast clock, until the corrected clock has passed it.
-    private(set) var fastThrough: Instant?
-
-    /// The time of a reading that has just been stored unscored, after the newest one and before `timeBeforeStep`.
-    var missedBehind: Instant?
-    /// Whether the newest value has replaced one of the same time that broke a limit.
-    var isTied = false
-    /// Whether the newest reading is a `Replacement`, or was found in the store, which may have it without a verdict.
-    var isFound = false
-    /// The spans that wait to be compared with the store, the present one last.
-    var rechecks: [Recheck] = []
-
-    /// Drops what was noted about the reading before.
-    fileprivate mutating func take(_ reading: SeriesState.Arrival, after time: Instant?, _ now: Moment) {
-        if late?.isOver(at: now) == true { late = nil }
-        lateFaults.forget(before: reading.time.advanced(byMicroseconds: -ReadingBatch.bufferedAgeMax))
-        hasOutlivedEnd = hasOutlivedEnd || restedAt != nil
-        (heldFor, silence, behind, missedBehind, restedAt, isTied, isFound) = (0, nil, nil, nil, nil, false, false)
-        arrivedAt = timeBeforeStep == nil ? nil : reading.arrivedAt
-        let latest = max(time ?? .distantPast, fastThrough ?? .distantPast)
-        fastThrough = latest > reading.time ? latest : nil
-    }
-
-    /// The true time of a reading from a clock that was behind and is right again. At the reading's own time, older
-    /// readings would seem to end its fault.
-    /// - Parameter heard: When it arrived, by the present clock.
-    fileprivate func corrected(_ time: Instant, heard: Instant) -> Instant? {
-        timeBeforeStep.flatMap { max(time, arrivedAt ?? time) < $0 && $0 < heard ? heard : nil }
-    }
-
-    /// The time from a reading's arrival until its `for` runs out.
-    /// - Parameter left: What was left of the `for` at the time of the reading.
-    fileprivate static func wait(_ left: Int64, heldFor: Int64) -> Int64 {
-        let left = min(max(0, left), AlarmLimit.patienceMax)
-        return max(left - heldFor, min(left, SeriesState.backlogGrace))
-    }
-}
-
 /// Checks readings against the limits of their series, and runs each limit's `for` (docs/develop/decisions/0042).
 extension SeriesState {
     struct Watched {
@@ -145,6 +80,7 @@ extension SeriesState {
         var broken = limits.take(reading.value, at: reading.time, until: reading.time, known, usual: usual)
         // History raises no alarm, so what it broke is news with the first live reading.
         if verdict.isLate { broken?.isNew = true }
+        if reading.isHistory, limits.isBreached { keepVigil { $0.importedThrough = reading.time } }
         guard !reading.isHistory else { return broken }
         if let time, !verdict.isLate, before.isBreached,
             let fault = fault(holding: held, from: time, until: reading.time, in: series, before, known),
@@ -169,13 +105,14 @@ extension SeriesState {
         holding value: Double, from time: Instant, until next: Instant, in series: Series, _ watch: LimitWatch,
         _ known: [AlarmLimit]
     ) -> AnomalyEpisode? {
-        var watch = watch
-        let until = max(time, next.advanced(byMicroseconds: -1))
-        guard let broken = watch.take(value, at: time, until: until, known, usual: usual), broken.isNew else {
-            return nil
+        watch.broken(holding: value, from: time, until: next, known, usual: usual).map {
+            record(of: Reading(series: series, time: time, value: value), $0)
         }
-        let verdict = verdict(on: value, at: time, breaking: broken.limit, isLate: false)
-        return AnomalyEpisode(broken, in: series, value, at: time, verdict)
+    }
+
+    func record(of reading: Reading, _ broken: LimitWatch.Broken) -> AnomalyEpisode {
+        let verdict = verdict(on: reading.value, at: reading.time, breaking: broken.limit, isLate: false)
+        return AnomalyEpisode(broken, in: reading.series, reading.value, at: reading.time, verdict)
     }
 
     /// How long ago the reading was taken. A device that always lags by as much has a slow clock.
@@ -187,9 +124,10 @@ extension SeriesState {
     }
 
     /// Checks a reading that is older than the newest. History counts only if it fills a recent gap of a live series.
-    /// - Returns: The verdict, if the reading is part of a fault or ends a breach.
+    /// - Returns: What replaces the learned verdict. It names a limit if the reading needs a `LimitReplay`, so that its commit notes it.
     mutating func check(
-        late reading: Arrival, of series: Series, _ index: LimitIndex, _ watched: inout Watched, _ now: Moment
+        late reading: Arrival, _ learned: Verdict, of series: Series, _ index: LimitIndex, _ watched: inout Watched,
+        _ now: Moment
     ) -> Verdict? {
         // What the newest reading lagged by too is the error of a clock.
         let age = reading.lag - min(max(0, reading.lag), max(0, lastHeard.microseconds(since: time ?? lastHeard)))
@@ -205,8 +143,11 @@ extension SeriesState {
             $0.late = run
             $0.lateFaults.note(watched.faults)
         }
-        if run.isBreached || changedFrom != nil { suspect(lateAt: changedFrom ?? reading.time, known) }
-        return verdict
+        let isSuspect = run.isBreached || changedFrom != nil
+        if isSuspect { suspect(lateAt: changedFrom ?? reading.time, known) }
+        if let verdict, verdict.result == .anomaly || learned.result == .learning { return verdict }
+        guard isSuspect, learned.result != .anomaly, learned.model != Detector.errorModel else { return nil }
+        return Verdict(result: learned.result, score: learned.score, model: known[0].model, isLate: true)
     }
 
     /// Checks the newest value while no reading comes. A broken limit then replaces that reading's verdict.

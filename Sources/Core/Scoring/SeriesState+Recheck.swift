@@ -2,56 +2,6 @@ import Detection
 import Ports
 import Telemetry
 
-/// A span in which the store may have readings of a watched series that its owner did not see in their order.
-struct Recheck: Hashable, Sendable {
-    /// The time of the first stored reading to check, and the breaches at that time.
-    var from: Instant
-    var limits: LimitWatch
-    /// The time of the last reading before which others may be missing; `distantFuture` if the clock has since gone back.
-    var through: Instant
-    /// The first value of `through`; for a span before a step of the clock, the time of the first reading since.
-    let firstSeen: Instant
-    /// Readings up to this time were missed even if none is stored unscored: they came late, or went to another owner.
-    var missedThrough: Instant?
-    /// The newest reading that the store was seen to have, and when.
-    var stored: Vigil.Receipt?
-    /// The breaches that the owner has taken over, and reports itself.
-    var adopted: Set<LimitWatch.Run> = []
-    /// The last times of readings that are known to have come since the clock went back.
-    var gapEnds: [Instant] = []
-    var ties = Ties()
-    /// The faults that have outlasted the page before.
-    var lasting: [AnomalyEpisode] = []
-
-    private static let gapEndsMax = 64
-
-    var isBeforeStep: Bool { through == .distantFuture }
-
-    mutating func extend(through time: Instant, isBehindStep: Bool) {
-        through = max(through, time)
-        if isBehindStep { note(sinceStep: [time]) }
-    }
-
-    mutating func note(sinceStep times: [Instant]) {
-        gapEnds = (gapEnds + times.suffix(Self.gapEndsMax).filter { !gapEnds.contains($0) }).suffix(Self.gapEndsMax)
-    }
-
-    /// The points in their order. Of several values at `from`, `limits` shows which has held.
-    func withoutReplaced(_ points: [HistoryPoint], _ known: [AlarmLimit]) -> [HistoryPoint] {
-        let points = ties.ordered(points, known)
-        let first = points.prefix { $0.time == from }
-        guard first.count > 1, !first.contains(where: { $0.result == .unscored }) else { return points }
-        let held = first.filter { known.areBroken(by: $0.value) == limits.isBreached }
-        return held.isEmpty ? points : held + points.dropFirst(first.count)
-    }
-
-    /// Whether a stored reading may date from before the clock went back from `step`.
-    func mayBeOlder(_ point: HistoryPoint, thanStepFrom step: Instant?) -> Bool {
-        !isBeforeStep && point.result != .unscored && point.time < min(through, step ?? .distantPast)
-            && !gapEnds.contains(point.time)
-    }
-}
-
 /// Keeps the spans that need a `LimitReplay`.
 extension SeriesState {
     /// A shorter step between two readings hides none, because a node tries the owner for longer. In microseconds.
@@ -89,7 +39,11 @@ extension SeriesState {
         let patience = min(known.map(\.patience).max() ?? 0, ReadingBatch.bufferedAgeMax)
         let isCovered = vigil?.rechecks.last.map { !$0.isBeforeStep && $0.from < late } == true
         let from = isCovered ? late : late.advanced(byMicroseconds: -patience)
+        let before = vigil?.rechecks.last
         suspect(from: from, through: time ?? late, isMissed: true)
+        keepVigil {
+            if $0.rechecks.last?.from != before?.from || before?.missedThrough == nil { $0.hasUnsavedSpan = true }
+        }
         unsaved.noteNews()
     }
 
@@ -98,14 +52,19 @@ extension SeriesState {
 
     mutating func suspect(from: Instant, through: Instant, isMissed: Bool) {
         let from = isMissed ? min(from, lateStart?.advanced(byMicroseconds: -1) ?? from) : from
-        suspect(from: from, limits.begun(by: from), through: through, isMissed: isMissed)
+        let halfPage = rhythm.isKnown ? rhythm.usualInterval * Int64(SlotCore.pointsMax / 2) : .max
+        suspect(
+            from: from, limits.begun(by: from), through: through, isMissed: isMissed,
+            lookBack: min(halfPage, AnomalyEpisode.gapMax))
     }
 
-    mutating func suspect(from: Instant, _ limits: LimitWatch, through: Instant, isMissed: Bool) {
+    mutating func suspect(from: Instant, _ limits: LimitWatch, through: Instant, isMissed: Bool, lookBack: Int64 = 0) {
         keepVigil { vigil in
             let open = vigil.rechecks.last?.isBeforeStep == false ? vigil.rechecks.popLast() : nil
             var span = open ?? Recheck(from: from, limits: limits, through: through, firstSeen: through)
-            if from < span.from { (span.from, span.limits, span.lasting) = (from, limits, []) }
+            if open == nil || from < span.from {
+                (span.from, span.limits, span.lasting, span.lookBack) = (from, limits, [], lookBack)
+            }
             // A backlog may still be on its way to the store.
             if isMissed, through <= span.through { span.stored = nil }
             span.extend(through: through, isBehindStep: vigil.timeBeforeStep ?? through > through)
@@ -122,7 +81,7 @@ extension SeriesState {
     }
 
     /// The time after which the store's readings are needed for `recheck`.
-    var recheckAfter: Instant? { vigil?.rechecks.first?.from.advanced(byMicroseconds: -1) }
+    var recheckAfter: Instant? { vigil?.rechecks.first.map { $0.from.advanced(byMicroseconds: -1 - $0.lookBack) } }
 
     /// Gives lasting breaches their true start.
     /// - Parameters:
@@ -133,13 +92,20 @@ extension SeriesState {
         _ points: [HistoryPoint], isCut: Bool, in series: Series, _ models: ModelRegistry, _ now: Moment
     ) -> [AnomalyEpisode] {
         guard var span = vigil?.rechecks.first, let time else { return [] }
-        let seen = span.isBeforeStep ? points[...] : points.prefix { $0.time <= time }
+        let known = models.limits.limits(of: series)
+        let floor = max(
+            time.advanced(byMicroseconds: -ReadingBatch.bufferedAgeMax), vigil?.timeBeforeStep ?? .distantPast)
+        guard span.findStart(among: points, isCut: isCut, floor: floor, known) else {
+            keepVigil { $0.rechecks[0] = span }
+            return []
+        }
+        let points = points.drop { [span] in $0.time < span.from }
+        let seen = span.isBeforeStep ? points : points.prefix { $0.time <= time }
         let isCut = isCut && seen.count == points.count
         let newest = seen.last?.time ?? span.from
         let waited = span.stored.map { now.microseconds(since: $0.moment) >= Self.settleFor } == true
         let settled = isCut ? newest : waited ? span.stored?.receivedAt : nil
         var replay = LimitReplay(seen, in: span, markAt: settled, of: series, self, models)
-        let known = models.limits.limits(of: series)
         let hasMissed = span.missedThrough != nil || seen.contains { $0.result == .unscored }
         let before = limits
         if span.isBeforeStep, !isCut, let last = seen.last, last.time > time {
@@ -150,12 +116,13 @@ extension SeriesState {
         } else if hasMissed, !span.isBeforeStep {
             // A late good value may part the breach from an earlier one that it seemed to continue.
             let isSure = waited && !isCut && !replay.lastingRecords.isEmpty && replay.hasSeenGoodValue
-            span.adopted.formUnion(limits.adopt(from: replay.last, seenThrough: newest, isSure: isSure))
+            let lasting = limits.adopt(from: replay.last, seenThrough: newest, isSure: isSure)
+            span.adopted.formUnion(lasting)
+            for run in lasting where !before.runs.contains(run) && (limits.told != before.told || lateStart != nil) {
+                keepVigil { $0.lateFaults.note(from: run.since, through: run.since) }
+            }
         }
         if limits != before { unsaved.noteNews() }
-        if limits.told != before.told, !span.isBeforeStep, let since = limits.runs.map(\.since).min() {
-            keepVigil { $0.lateFaults.note(from: since, through: since) }
-        }
         guard let settled else {
             span.stored = span.stored ?? Vigil.Receipt(receivedAt: newest, moment: now)
             keepVigil { $0.rechecks[0] = span }
@@ -174,7 +141,7 @@ extension SeriesState {
         // A whole page may have one time.
         span.from = isCut ? max(settled, span.from.advanced(byMicroseconds: 1)) : settled
         (span.limits, span.stored) = (replay.atMark, isCut ? nil : Vigil.Receipt(receivedAt: newest, moment: now))
-        span.lasting = isCut ? replay.lasting : []
+        (span.lasting, span.lookBack) = (isCut ? replay.lasting : [], 0)
         span.adopted = span.adopted.filter { replay.atMark.runs.contains($0) || replay.last.runs.contains($0) }
         if isDone, span.isBeforeStep { unsaved.noteNews() }
         keepVigil { $0.rechecks.replaceSubrange(0...0, with: isDone ? [] : [span]) }

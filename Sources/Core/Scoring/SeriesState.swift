@@ -64,7 +64,7 @@ package struct SeriesState: Hashable, Sendable {
         rhythm = known.rhythm ?? Rhythm(usualInterval: usualInterval)
         detector = known.detector ?? DetectorState()
         (limits, panel, states, trend, context) = (known.limits, known.panel, known.states, known.trend, known.context)
-        VigilMark.restore(in: &self)
+        VigilMark.restore(known.lateFaults, in: &self)
     }
 
     package typealias Arrival = ReadingArrival
@@ -109,8 +109,7 @@ package struct SeriesState: Hashable, Sendable {
             let verdict = judge(late: reading, of: series, &models, now)
             if passesOver(late: verdict) { return Judged(verdict: verdict, isNewest: false) }
             let replaces = Replacement.isDue(for: reading, in: self)
-            let checked = replaces ? nil : check(late: reading, of: series, models.limits, &watched, now)
-            let shown = checked?.result == .anomaly || verdict.result == .learning ? checked : nil
+            let shown = replaces ? nil : check(late: reading, verdict, of: series, models.limits, &watched, now)
             // While a series learns, no `normal` verdict follows that would end the episode in the store.
             if shown == nil, verdict.result == .anomaly, self.verdict.result == .learning, !replaces, !reading.isHistory
             {

@@ -29,7 +29,9 @@ extension SlotCore {
             // A due timer has the whole slot checked, which must not happen for each of its series.
             let due = open.series[name]?.limits == breaches ? nil : now
             faults.take(SeriesState.Watched(faults: found ?? [], due: due))
-            if isCut { faults.news.quiet[name] = open.series[name]?.recheckAfter }
+            if isCut || open.series[name]?.recheckAfter ?? after < after {
+                faults.news.quiet[name] = open.series[name]?.recheckAfter
+            }
         }
         guard let old = open.series[name], now.microseconds(since: old.heardAt) >= SeriesState.backlogGrace,
             case let missed = MissedReadings(of: old, at: wall), after <= missed.searchAfter

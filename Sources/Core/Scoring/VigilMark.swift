@@ -5,8 +5,6 @@ enum VigilMark: String, CaseIterable {
     case gap = "/gap"
     case missed = "/missed"
     case beforeStep = "/before"
-    case late = "/late"
-    case lateThrough = "/through"
     case own = "/own"
     case step = "/step"
     case tie = "/tie"
@@ -24,27 +22,20 @@ enum VigilMark: String, CaseIterable {
             let mark: Self = span.isBeforeStep ? .beforeStep : span.missedThrough == nil ? .gap : .missed
             marks.append((mark, min(span.from, span.limits.waitingSince ?? .distantFuture)))
         }
-        for span in vigil.lateFaults.spans { marks += [(.late, span.lowerBound), (.lateThrough, span.upperBound)] }
         return state.limits.adding(
             marks.compactMap { mark, time in time.map { LimitWatch.Run(limit: mark.rawValue, since: $0) } })
     }
 
     /// Moves the marks from the breaches of a decoded state into its vigil.
-    static func restore(in state: inout SeriesState) {
+    static func restore(_ lateFaults: LateFaults?, in state: inout SeriesState) {
+        if let lateFaults { state.keepVigil { $0.lateFaults = lateFaults } }
         guard state.limits.isBreached, let time = state.time else { return }
-        var lateSince = time
-        // The spans depend on the late faults.
-        for run in state.limits.remove([late, lateThrough].map(\.rawValue))
-            + state.limits.remove(allCases.map(\.rawValue))
-        {
+        for run in state.limits.remove(allCases.map(\.rawValue)) {
             let mark = Self(rawValue: run.limit)
             switch mark {
             case .step: state.keepVigil { $0.timeBeforeStep = run.since }
             case .tie: state.keepVigil { $0.isTied = true }
             case .own: state.keepVigil { $0.hasOutlivedEnd = true }
-            case .late, .lateThrough:
-                if mark == .late { lateSince = run.since }
-                state.keepVigil { $0.lateFaults.note(from: lateSince, through: run.since) }
             case .beforeStep: state.suspect(beforeStepFrom: run.since, state.limits.told, firstSeen: time)
             case .gap, .missed:
                 state.suspect(from: run.since, through: time, isMissed: mark == .missed)

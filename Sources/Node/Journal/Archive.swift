@@ -101,14 +101,14 @@ struct Archive: ArchiveService {
         return log
     }
 
-    private func unstruck(_ query: AnomalyQuery) async throws(StoreError) -> [AnomalyRow] {
+    private func unstruck(_ query: AnomalyQuery) async throws(StoreError) -> (Series, Instant) -> Bool {
         var asked = JournalQuery(.strike, in: query.from..<max(query.from, query.to))
         asked.device = query.device
         let strikes = Dictionary(grouping: try await store.journal(asked), by: \.device)
         let fittings = plantKeeper.names.fittings
-        return try await store.anomalies(query).filter { row in
-            fittings.heir(of: row.series.device, at: row.time) != nil
-                && strikes[row.series.device]?.contains { $0.strikes(row.series.metric, at: row.time) } != true
+        return { series, time in
+            fittings.heir(of: series.device, at: time) != nil
+                && strikes[series.device]?.contains { $0.strikes(series.metric, at: time) } != true
         }
     }
 
@@ -170,8 +170,10 @@ struct Archive: ArchiveService {
         var rows = query
         rows.limit = min(
             query.limit.multipliedReportingOverflow(by: Self.anomalyRowsPerEpisode).partialValue, Self.anomalyRowsMax)
-        let records = try await store.faults(query)
-        let anomalous = ProvenRows.corrected(try await unstruck(rows), by: records)
+        let stands = try await unstruck(query)
+        let records = try await store.faults(query).filter { $0.kind != .anomaly || stands($0.series, $0.start) }
+        let anomalous = ProvenRows.corrected(
+            try await store.anomalies(rows).filter { stands($0.series, $0.time) }, by: records)
         let episodes = AnomalyEpisode.joined(AnomalyEpisode.episodes(of: anomalous))
         let silences = try await store.silences(query)
         let incidents = try await IncidentMembers(reader: desk.both, now: clock.instant).incidents(query).map(\.episode)

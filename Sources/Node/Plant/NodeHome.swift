@@ -50,7 +50,12 @@ final class NodeHome: PlantHome {
         let former = present.withLock { exchange(&$0, with: copy.plant) }
         await queue.run { [self] in observers.withLock { for observer in $0 { observer(copy.plant, kinds) } } }
         if kinds?.allSatisfy({ SetupKind(rawValue: $0) != nil }) != true {
-            await instructRoles(changedFor: await queue.run { copy.plant.devices(withOtherLimitsThanIn: former) })
+            let changed = await queue.run {
+                // A series whose formula is removed must rest before its device sends that metric itself.
+                copy.plant.devices(withOtherLimitsThanIn: former)?.union(
+                    copy.plant.names.endedFormulas.devices(changedSince: former.names.endedFormulas))
+            }
+            await instructRoles(changedFor: changed)
         }
         await queue.run { [self] in save(copy, news) }
     }
@@ -63,8 +68,7 @@ final class NodeHome: PlantHome {
             let plant = present.withLock { $0 }
             guard plant.isKnown else { return }
             scoring.use(plant.names)
-            // A series whose formula is removed must rest before its device sends that metric itself.
-            if scoring.models.limits != plant.limitIndex || !plant.names.endedFormulas.isEmpty {
+            if scoring.models.limits != plant.limitIndex || devices?.isEmpty == false {
                 scoring.use(plant.limitIndex, changedIn: slots)
             }
         }

@@ -88,10 +88,14 @@ package struct MissedSearch {
             for span in page where RollCall.states(of: owner.slot(of: span.series.device)) != nil {
                 if !waiting.contains(span) {
                     guard (try? await Self.checkOvertaken(in: span, on: owner)) != nil else { continue }
-                    roll.suspect(span.series, now: owner.clock.moment)
-                    Deriving.note(found: span.times, of: span.series, on: owner)
+                    if !span.isScored {
+                        roll.suspect(span.series, now: owner.clock.moment)
+                        Deriving.note(found: span.times, of: span.series, on: owner)
+                    }
                 }
-                if owner.deriving.queue.hasKept(rowsOf: span.series.device) {
+                if owner.deriving.queue.hasKept(rowsOf: span.series.device),
+                    OvertakenReadings.areKept(of: span.series, in: owner.slot(of: span.series.device))
+                {
                     done.append(span)
                 } else {
                     staying.insert(span)

@@ -17,10 +17,21 @@ extension Alarm {
         }
         var listed: [Alarm] = []
         var last: [Line: Int] = [:]
+        // An alarm that has returned after a swing outlasts the one of the other side.
+        var outlasting: [Line: Int] = [:]
         for alarm in all.sorted(by: { ($0.alert.episode.start, $0.id) < ($1.alert.episode.start, $1.id) }) {
             let lines = Line.all(of: alarm.alert)
-            let place = Set(lines.compactMap { last[$0] }).filter { listed[$0].isSame(asLater: alarm.alert) }.max()
-            for line in lines { last[line] = place ?? listed.count }
+            let across = lines.compactMap { outlasting[$0] }.filter {
+                listed[$0].alert.episode.overlaps(alarm.alert.episode)
+            }
+            let place = Set(lines.compactMap { last[$0] } + across).filter { listed[$0].isSame(asLater: alarm.alert) }
+                .max()
+            for line in lines {
+                guard let old = last.updateValue(place ?? listed.count, forKey: line), listed[old].isOver,
+                    listed[old].alert.episode.isOnOtherSide(of: alarm.alert.episode)
+                else { continue }
+                outlasting[line] = old
+            }
             if let place { listed[place] = listed[place].joined(with: alarm) } else { listed.append(alarm) }
         }
         markReplaced(in: &listed)

@@ -52,12 +52,13 @@ struct BackdatedTests {
     ) {
         var owner = quiet(at: 4)
         var clock = LogClock(reached: owner.time(), backdatedCount: LogClock.backdatedMax)
+        let horizon = owner.time()
         owner.offset -= days * 86_400
         owner.hear(4)
         owner.compare(for: 100)
         owner.store(9, crashes ? .normal : .unscored)
         owner.commit([(owner.time(), 9)], &clock)
-        #expect((clock.reached == owner.time() && clock.backdatedCount < LogClock.backdatedMax) == (days == 3))
+        #expect((clock == LogClock(reached: owner.time(), backdatedCount: 1, horizon: horizon)) == (days == 3))
         if crashes { owner = owner.restarted(after: 10, for: 30) }
         OvertakenReadings.take(owner.stored, of: series, into: &owner.slot, owner.models)
         owner.compare(for: 100)

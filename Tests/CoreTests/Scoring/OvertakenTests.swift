@@ -15,10 +15,64 @@ struct OvertakenTests {
         owner.store(9, ago: 600)
         owner.store(4, ago: breach.endedAgo)
         owner.stored.sort { $0.time < $1.time }
-        let series = Series(device: SlotBench.device, metric: Metric(unchecked: "t"))
         OvertakenReadings.take(owner.stored, of: series, into: &owner.slot, owner.models)
         if restarts { owner = owner.restarted(after: 10, for: 30) }
         owner.compare(for: 200)
         #expect(Set(owner.faults.map(\.value)) == (breach.isFault ? [9] : []))
+    }
+
+    private let series = Series(device: SlotBench.device, metric: Metric(unchecked: "t"))
+
+    @Test func aLateThawOutlivesTheOwnerThatJudgedIt() {
+        var owner = FaultBench(for: 30)
+        owner.hear(4)
+        owner.compare(for: 200)
+        var next = owner.restarted(after: 10, for: 30)
+        #expect(owner.hear(9, ago: 9_000)?.priority != nil)
+        owner.hear(4, ago: 8_000)
+        next.stored = owner.stored
+        OvertakenReadings.take(next.stored, of: series, into: &next.slot, next.models)
+        #expect(!OvertakenReadings.areKept(of: series, in: next.slot))
+        var last = next.restarted(after: 10, for: 30)
+        #expect(OvertakenReadings.areKept(of: series, in: next.slot))
+        last.compare(for: 200)
+        #expect(last.faults.map(\.provenEnd) == [owner.time(ago: 8_000)])
+    }
+
+    @Test func anImportThatGoesLiveRaisesNothing() {
+        var owner = FaultBench(for: 0)
+        owner.hear(9, ago: 9_000, isHistory: true)
+        owner.hear(4, ago: 8_000, isHistory: true)
+        owner.hear(4)
+        OvertakenReadings.take(owner.stored, of: series, into: &owner.slot, owner.models)
+        owner.compare(for: 200)
+        #expect(owner.faults == [])
+    }
+
+    @Test func aLateReadingInAPastBreachKeepsItsStart() {
+        var owner = FaultBench(for: 0)
+        let start = owner.time()
+        for value in Array(repeating: 9.0, count: 8) + [4] {
+            owner.hear(value)
+            owner.compare(for: 600)
+        }
+        owner.hear(10, ago: 900)
+        owner.compare(for: 200)
+        #expect(Set(owner.faults.filter { $0.provenEnd != nil }.map(\.limitSince)) == [start])
+    }
+
+    @Test func aRestartForgetsNoneOfManyLateThaws() {
+        var owner = FaultBench(for: 0)
+        owner.hear(4)
+        for ago in stride(from: Int64(80_000), to: 1_000, by: -1_000) {
+            owner.hear(9, ago: ago)
+            owner.hear(4, ago: ago - 500)
+        }
+        owner.compare(for: 200)
+        owner = owner.restarted(after: 0, for: 0)
+        let end = owner.time(ago: 80_100)
+        owner.hear(4, ago: 80_100)
+        owner.compare(for: 200)
+        #expect(owner.faults.first?.provenEnd == end)
     }
 }

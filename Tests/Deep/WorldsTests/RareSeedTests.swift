@@ -65,9 +65,17 @@ import Testing
 
     @Test(arguments: [
         4, 10, 34, 51, 55, 90, 159, 168, 180, 290, 355, 457, 671, 746, 1_237, 1_409, 2_232, 2_457, 4_120, 4_535, 4_615,
-        4_630, 5_765, 6_075,
+        4_630, 5_765, 6_075, 5_630, 5_865, 6_180, 10_105, 10_931, 11_810,
     ])
-    func aDisorderlyUploadLeavesATrueRecord(seed: UInt64) { #expect(UploadWorld(seed: seed).findings == []) }
+    func aDisorderlyUploadLeavesATrueRecord(seed: UInt64) {
+        #expect(UploadWorld(seed: seed, isWide: false).findings == [])
+    }
+
+    @Test(arguments: [12_049, 12_079, 12_220, 12_626, 12_628, 12_654, 12_665, 13_149, 13_394])
+    func swingsAndBlipsInAnUploadLeaveATrueRecord(seed: UInt64) { #expect(UploadWorld(seed: seed).findings == []) }
+
+    @Test(arguments: [1_200_202, 1_200_469, 1_201_415])
+    func aRecordSpeaksOnlyOfItsOwnBreach(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
 
     /// A backlog meets planned work, a night, a seen alarm, a swing or a feed that lags.
     @Test(arguments: [1_030_525, 1_043_603, 1_044_821, 1_048_788, 1_050_152, 1_052_815, 1_052_847])

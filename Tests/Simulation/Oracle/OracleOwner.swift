@@ -54,6 +54,7 @@ struct OracleOwner {
             guard let times = OvertakenReadings.times(within: span, of: series, in: slot, models) else { continue }
             let points = store.history(of: series, from: times.lowerBound).filter { times.contains($0.time) }
             OvertakenReadings.take(points, of: series, into: &slot, models)
+            if !OvertakenReadings.areKept(of: series, in: slot) { store.unscored[series] = span }
         }
     }
 }

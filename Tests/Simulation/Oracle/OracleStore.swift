@@ -35,15 +35,15 @@ struct OracleStore {
             let reading = batch.readings[index]
             if firstSeen[reading.series] == nil { firstSeen[reading.series] = wall }
             add(Row(time: reading.time, value: reading.value, verdict: batch.verdicts[index]), to: reading.series)
+            guard batch.awaitsOwner(index) else { continue }
+            let span = unscored[reading.series] ?? reading.time...reading.time
+            unscored[reading.series] = min(span.lowerBound, reading.time)...max(span.upperBound, reading.time)
         }
     }
 
     private mutating func add(_ row: Row, to series: Series) {
         let place = readings[series]?.lastIndex { $0.time <= row.time }.map { $0 + 1 } ?? 0
         readings[series, default: []].insert(row, at: place)
-        guard row.verdict.result == .unscored else { return }
-        let span = unscored[series] ?? row.time...row.time
-        unscored[series] = min(span.lowerBound, row.time)...max(span.upperBound, row.time)
     }
 
     /// - Returns: The rows of unknown series.

@@ -21,9 +21,12 @@ package struct UploadWorld {
     private let pause: Int
     /// Whether the last thaw goes on in the live readings.
     private let lasts: Bool
+    /// Whether values also fall below the limit, and trouble may come before the owner has saved anything.
+    private let isWide: Bool
     private var thaws: [Thaw] = []
 
-    package init(seed: UInt64, isTelling: Bool = false) {
+    package init(seed: UInt64, isWide: Bool = true, isTelling: Bool = false) {
+        self.isWide = isWide
         random = SeededGenerator(seed: seed)
         (patience, order, pause) = (
             random.pick([0, 0, 300]), random.pick(Order.allCases), random.pick([0, 2, 30, 120])
@@ -34,14 +37,14 @@ package struct UploadWorld {
         var probe = OraclePlant.Probe(series: series, interval: Self.interval, route: .logger)
         probe.limits = [
             AlarmLimit(
-                id: "cold", metric: series.metric, low: nil, high: 8, hysteresis: 0,
+                id: "cold", metric: series.metric, low: isWide ? 0 : nil, high: 8, hysteresis: 0,
                 patience: OracleWorld.micro(patience), priority: .high)
         ]
         let live = stride(from: 0, to: OracleWorld.end, by: Self.interval).map {
             OraclePlant.Sample(at: $0, value: level, arrival: $0)
         }
         probe.samples = (live + upload(of: past())).sorted { $0.arrival < $1.arrival }
-        let at = Self.beginsAt + random.even(in: 12..<200 + 10 * pause)
+        let at = Self.beginsAt + random.even(in: 12..<200 + 10 * pause) % (isWide && seed.isMultiple(of: 3) ? 12 : .max)
         let trouble: OracleWeather.Trouble? = random.pick([nil, nil, .handOver, .senderDown, .ownerDown, .storeAway])
         let world = OracleWorld(
             seed: seed, isWide: false, isTelling: isTelling,
@@ -61,11 +64,17 @@ package struct UploadWorld {
         }
         for _ in 0...random.draw(below: 3) {
             let isLasting = lasts && thaws.isEmpty
-            if !isLasting { add(Array(repeating: OraclePlant.usual, count: random.pick([2, 10, 45]))) }
-            let values = (0..<random.pick([1, 2, 5, 12, 50])).map { _ in 9 + Double(random.draw(below: 400)) / 100 }
+            let isBelow = isWide && !isLasting && random.oneIn(3)
+            let swings = thaws.first.map { ($0.worst < 0) != isBelow && random.oneIn(2) } == true
+            if !isLasting, !swings { add(Array(repeating: OraclePlant.usual, count: random.pick([2, 10, 45]))) }
+            let values = (0..<random.pick([1, 2, 5, 12, 50])).map { _ in 9 + Double(random.draw(below: 400)) / 100 }.map
+            { isBelow ? 8 - $0 : $0 }
             add(values)
             thaws.insert(
-                (end..<(isLasting ? OracleWorld.end : end + values.count * Self.interval), values.max() ?? 0), at: 0)
+                (
+                    end..<(isLasting ? OracleWorld.end : end + values.count * Self.interval),
+                    (isBelow ? values.min() : values.max()) ?? 0
+                ), at: 0)
         }
         add([OraclePlant.usual, OraclePlant.usual])
         return samples.reversed()
@@ -97,7 +106,9 @@ package struct UploadWorld {
         for alarm in listed {
             let episode = alarm.alert.episode
             let (start, end) = (seconds(episode.start), seconds(episode.end))
-            let own = thaws.filter { $0.span.lowerBound < end && start < $0.span.upperBound }
+            let own = thaws.filter {
+                $0.span.lowerBound < end && start < $0.span.upperBound && ($0.worst < 0) == (episode.value < 0)
+            }
             let lasting = own.filter { $0.span.count > patience }
             expect(
                 own.first.map { (0...patience + Self.interval).contains(start - $0.span.lowerBound) } == true,
@@ -108,14 +119,20 @@ package struct UploadWorld {
                 "two thaws are one alarm: \(start)")
             guard alarm.alert.what == .limit else { continue }
             expect(
-                own.contains { $0.span.lowerBound == seconds(episode.limitSince) },
+                own.contains { $0.span.lowerBound == seconds(episode.limitSince) }
+                    && seconds(episode.limitSince) >= lasting.last?.span.lowerBound ?? .min,
                 "wrong limit_since: \(seconds(episode.limitSince))")
-            expect(patience > 0 || episode.value == lasting.map(\.worst).max(), "wrong value: \(episode.value)")
+            expect(
+                lasting.allSatisfy { abs($0.worst) <= abs(episode.value) }
+                    && own.contains { $0.worst == episode.value }, "wrong value: \(episode.value)")
             let messages = heard.filter { ([alarm.id] + alarm.twins).contains($0.key.alert) }
             expect(messages.last?.key.event.isEnd == alarm.isOver, "wrong last word: \(start)")
             expect(
                 !alarm.isOver || messages.contains { !episode.isWorse(than: $0.value, times: 3) },
                 "a much worse value is not told: \(start)")
+            expect(
+                alarm.isOver || own.count > 1 || !messages.contains(where: \.isRecovery),
+                "a lasting thaw has recovered: \(start)")
             if isCalm, pause == 0, order == .oldestFirst || order == .newestFirst {
                 expect(
                     messages.count { $0.key.event.isEnd } == (alarm.isOver ? 1 : 0), "an alarm is told twice: \(start)")

@@ -18,6 +18,7 @@ extension ConformanceCase {
         .init("the states of many series are read at once", statesOfSeries),
         .init("the series of slots are listed and counted without a state too", seriesOfSlots),
         .init("unscored readings are noted until an owner has seen them all", unscoredSpans),
+        .init("late readings beyond a limit are noted too", lateSpans),
         .init("a log notes the readings of a clock that went back", backdatedReadings),
     ]
 
@@ -142,6 +143,18 @@ extension ConformanceCase {
         #expect(try await store.unscoredSpans(after: .min, limit: 9).map(\.times) == [Make.time(1)...Make.time(4)])
         _ = try await store.delete(one.device)
         #expect(try await store.unscoredSpans(after: .min, limit: 9) == [])
+    }
+
+    private static func lateSpans(_ store: any Store) async throws {
+        let one = Make.series("a")
+        let limit = AlarmLimit(id: "l", metric: one.metric, low: nil, high: 0)
+        let late = [ModelID.none, limit.model].map { Verdict(result: .normal, score: 0, model: $0, isLate: true) }
+        try await store.append(Make.readings(one, 0..<2), verdicts: late)
+        let seen = try await store.unscoredSpans(after: .min, limit: 9)
+        #expect(seen.map(\.times) == [Make.time(1)...Make.time(1)] && seen.map(\.isScored) == [true])
+        try await store.append(Make.readings(one, 2..<3), verdicts: [.unscored])
+        try await store.append(Make.readings(one, 3..<5), verdicts: late)
+        #expect(try await store.unscoredSpans(after: .min, limit: 9).map(\.isScored) == [false])
     }
 
     private static func backdatedReadings(_ store: any Store) async throws {

@@ -1,0 +1,73 @@
+import Ports
+import Telemetry
+
+/// What an owner notes about a watched series between its readings. Only its `VigilMark`s and `lateFaults` are stored and handed over.
+struct Vigil: Hashable, Sendable {
+    struct Receipt: Hashable, Sendable {
+        let receivedAt: Instant
+        let moment: Moment
+    }
+
+    /// How long the newest value had held at `heardAt`, in microseconds.
+    var heldFor: Int64 = 0
+    /// The series' own silence, once that is reported.
+    @IndirectOptional var silence: Finding?
+    /// When the series was last found to have ended (`NameCatalogue.hasEnded`).
+    var restedAt: Moment?
+    /// Whether a reading has come since then, which no formula can have given.
+    var hasOutlivedEnd = false
+    var late: LateRun?
+    var lateFaults = LateFaults()
+    /// Whether the saved state lacks a span of late readings.
+    var hasUnsavedSpan = false
+    /// The time of the last imported reading that was beyond a limit. It has a late verdict too, but raises no alarm.
+    var importedThrough: Instant?
+    /// Whether the last late reading was a sensor's error.
+    var wasLateError = false
+    /// The first late reading that may come from a node whose clock is behind.
+    var behind: Receipt?
+    /// The newest time before a clock went back. Stored readings up to then say nothing about the present.
+    var timeBeforeStep: Instant?
+    /// Whether the owner's own clock has shown that time to be of the future. The state then replaces a stored one.
+    var hasStepped = false
+    /// The owner's clock at the arrival of the newest reading, while there is a `timeBeforeStep`.
+    private var arrivedAt: Instant?
+    /// The last timestamp of a device's fast clock, until the corrected clock has passed it.
+    private(set) var fastThrough: Instant?
+
+    /// The time of a reading that has just been stored unscored, after the newest one and before `timeBeforeStep`.
+    var missedBehind: Instant?
+    /// Whether the newest value has replaced one of the same time that broke a limit.
+    var isTied = false
+    /// Whether the newest reading is a `Replacement`, or was found in the store, which may have it without a verdict.
+    var isFound = false
+    /// The spans that wait to be compared with the store, the present one last.
+    var rechecks: [Recheck] = []
+
+    /// Drops what was noted about the reading before.
+    mutating func take(_ reading: SeriesState.Arrival, after time: Instant?, _ now: Moment) {
+        if late?.isOver(at: now) == true { late = nil }
+        let dayAgo = reading.time.advanced(byMicroseconds: -ReadingBatch.bufferedAgeMax)
+        lateFaults.forget(before: dayAgo)
+        if importedThrough ?? dayAgo < dayAgo { importedThrough = nil }
+        hasOutlivedEnd = hasOutlivedEnd || restedAt != nil
+        (heldFor, silence, behind, missedBehind, restedAt, isTied, isFound) = (0, nil, nil, nil, nil, false, false)
+        arrivedAt = timeBeforeStep == nil ? nil : reading.arrivedAt
+        let latest = max(time ?? .distantPast, fastThrough ?? .distantPast)
+        fastThrough = latest > reading.time ? latest : nil
+    }
+
+    /// The true time of a reading from a clock that was behind and is right again. At the reading's own time, older
+    /// readings would seem to end its fault.
+    /// - Parameter heard: When it arrived, by the present clock.
+    func corrected(_ time: Instant, heard: Instant) -> Instant? {
+        timeBeforeStep.flatMap { max(time, arrivedAt ?? time) < $0 && $0 < heard ? heard : nil }
+    }
+
+    /// The time from a reading's arrival until its `for` runs out.
+    /// - Parameter left: What was left of the `for` at the time of the reading.
+    static func wait(_ left: Int64, heldFor: Int64) -> Int64 {
+        let left = min(max(0, left), AlarmLimit.patienceMax)
+        return max(left - heldFor, min(left, SeriesState.backlogGrace))
+    }
+}
