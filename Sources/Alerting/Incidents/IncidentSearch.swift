@@ -92,8 +92,15 @@ struct IncidentSearch: Hashable, Sendable {
             found += divide(members)
         }
         var sites: [IncidentKey: [GroupedEpisode]] = [:]
-        for one in exchange(&all, with: []) + rest {
-            let lasts = one.key.site != nil && entry(one).map { !$0.isOver && !$0.alert.isDoubtful } == true
+        let left = exchange(&all, with: []) + rest
+        let lastStarts = Dictionary(left.map { ($0.key, $0.start) }, uniquingKeysWith: max)
+        for one in left {
+            // An upload brings faults that are over by now, but had lasted until the others began.
+            let needed = min(one.start.advanced(byMicroseconds: limits.siteWindow), lastStarts[one.key] ?? one.start)
+            let lasts =
+                one.key.site != nil
+                && entry(one).map { $0.episode.end.map { one.isOfLimit && $0 > needed } ?? !$0.alert.isDoubtful }
+                    == true
             if lasts { sites[one.key, default: []].append(one) } else { all.append(one) }
         }
         for (key, own) in sites {

@@ -56,9 +56,16 @@ struct AlarmActions: ActionService {
         {
             return .refused("work was announced on this device or its place: end that work")
         }
-        if let joined = try await mergeDuplicates(of: known) {
-            known.alert = joined
+        if let shown = try await joined(known) {
             act = AlarmAct(kind, by: name, at: act.at, note: note)
+            if shown.isOver, shown.alert.episode.isWatchedFault, kind == .acknowledge || kind == .unacknowledge {
+                // Late readings may yet part these rows, so each gets the act. The list shows acts of one id once.
+                act.id = .random(in: .min ... .max)
+                for twin in shown.twins { _ = try await desk.act(act, on: twin) }
+            } else if !shown.isOver || !shown.alert.episode.isWatchedFault {
+                _ = try await desk.record(AlertChange(alerts: [shown.alert]), at: clock.instant)
+                known.alert = shown.alert
+            }
         }
         guard let lesson = kind.lesson else { return try await desk.act(act, on: alarm) }
         if let reason = known.refusal(of: lesson) { return .refused(reason) }
@@ -75,22 +82,10 @@ struct AlarmActions: ActionService {
         }
     }
 
-    /// Merges duplicate rows that two senders wrote for one alarm, so that an action applies to what the operator saw.
-    /// - Returns: the merged alert, if the row changed.
-    private func mergeDuplicates(of alarm: Alarm) async throws(StoreError) -> Alert? {
+    /// What the operator has seen, if the list joins several rows of one alarm, as those of two senders.
+    private func joined(_ alarm: Alarm) async throws(StoreError) -> Alarm? {
         let rows = try await desk.rows(beside: alarm.alert.episode)
-        let row = rows.first { $0.id == alarm.id }
-        guard let shown = Alarm.listed(rows, []).first(where: { $0.id == alarm.id }), shown.alert != row?.alert else {
-            return nil
-        }
-        // Late readings may yet part ended rows, and an act on the first covers the others unless they are worse.
-        if let own = row?.alert, shown.isOver, own.priority == shown.alert.priority,
-            !shown.alert.episode.hasGoneFurther(than: own.episode.value)
-        {
-            return nil
-        }
-        _ = try await desk.record(AlertChange(alerts: [shown.alert]), at: clock.instant)
-        return shown.alert
+        return Alarm.listed(rows, []).first { $0.id == alarm.id && !$0.twins.isEmpty }
     }
 
     func relearn(

@@ -116,6 +116,12 @@ private struct Chain {
         #expect(chain.listed.contains("d25"))
     }
 
+    @Test func theThawsInTheUploadOfAShopAreOneIncident() {
+        var chain = Chain(Self.shops)
+        chain.pass(100, hearing: (0..<6).flatMap { Self.thaws([$0], at: 60 * $0 - 9_000, until: -8_500) })
+        #expect(chain.listed == ["d0d1d2d3d4d5"] && chain.heard(by: "office").count == 2)
+    }
+
     @Test func faultsThatAreOverMakeNoIncidentOfASite() {
         var chain = Chain(Self.shops)
         for number in 0..<6 {

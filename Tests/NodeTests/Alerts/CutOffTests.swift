@@ -84,6 +84,30 @@ extension NodeTests.Receiver {
         }
     }
 
+    @Test func seeingTwoLateThawsAsOneLeavesTheirRowsApart() async throws {
+        try await run(in: try TemporaryFolder(), telling: NodeTests.Receiver()) { node in
+            let (series, now) = (
+                Series(device: DeviceID(unchecked: "tank"), metric: Self.metric), SystemClock().instant
+            )
+            let limit = AlarmLimit(id: "l", metric: Self.metric, low: nil, high: 8)
+            let rows = [(5, 9), (2, 90)].map { (hours: Int64, value: Double) in
+                let start = now.advanced(byMicroseconds: -hours * 3_600_000_000)
+                let episode = AnomalyEpisode(
+                    id: .anomaly(of: series, from: start), kind: .anomaly, series: series, start: start, peak: start,
+                    end: now.advanced(byMicroseconds: -3_600_000_000), score: limit.score(value), value: value,
+                    finding: limit.finding(value), model: limit.model)
+                return Alert(episode, fate: .told)
+            }
+            _ = try await node.actions.desk.record(AlertChange(alerts: rows), at: now)
+            for kind in [AlarmAct.Kind.acknowledge, .unacknowledge] {
+                _ = try await node.actions.act(kind, on: rows[0].id, by: "anna", note: "", rev: nil)
+                let stored = try await store.alarms(AlarmQuery(device: series.device, limit: 9))
+                #expect(Set(stored.map(\.alert.episode.value)) == [9, 90])
+                #expect(Alarm.listed(stored, []).map { $0.acknowledgement(at: now) != nil } == [kind == .acknowledge])
+            }
+        }
+    }
+
     @Test func withoutTheStoreAnAlarmIsListedSeenAndEndedOverARestart() async throws {
         let (folder, before, after) = (try TemporaryFolder(), NodeTests.Receiver(), NodeTests.Receiver())
         var id: AlertID = ""

@@ -138,7 +138,7 @@ final class AlarmDesk: Sendable {
     /// Like `AlertStore.act`.
     func act(_ given: AlarmAct, on id: AlertID) async throws(StoreError) -> AlarmAnswer {
         var act = given
-        act.id = .random(in: .min ... .max)
+        act.id = given.id ?? .random(in: .min ... .max)
         let ids = home.copy.withLock { $0.reach(of: act, on: id) }
         var answer: AlarmAnswer
         do {
