@@ -224,7 +224,8 @@ package struct AlertCore: Hashable, Sendable {
         let rows = look.conditions.all.values.map(\.row).filter { !messenger.hasHeard($0.series, since: watch.askedAt) }
         note(rows, now: step.moment)
         let word = OwnersWord(conditions: look.conditions, informed: watch.answersSince ?? step.moment)
-        StoreIntake(look: FaultRecords.endingAtSwings(look, at: step.time), watch: watch, word: word).take(&book, &step)
+        let ended = FaultRecords.endingAtSwings(look, book.lines, at: step.time)
+        StoreIntake(look: ended, watch: watch, word: word).take(&book, &step)
         guard look.request.isFull else { return }
         for kind in PeerGroup.Kind.allCases { take(PeerSource(of: kind, in: names), &step) }
         book.review(isRating: true, &step)

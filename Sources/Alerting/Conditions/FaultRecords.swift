@@ -5,8 +5,9 @@ import Telemetry
 /// Tells the book what only the owners' records show of a fault (docs/develop/decisions/0042).
 enum FaultRecords {
     /// The store ends a record at the next good verdict, and a value that swings to the other side has none.
-    static func endingAtSwings(_ look: AlertPoll, at now: Instant) -> AlertPoll {
-        let records = (look.faults + look.episodes).filter {
+    static func endingAtSwings(_ look: AlertPoll, _ lines: AlarmLines, at now: Instant) -> AlertPoll {
+        let known = Set(look.faults.map(AlertLine.init)).flatMap { lines[$0].map(\.episode) }
+        let records = (look.faults + look.episodes + known).filter {
             $0.limitSince != nil && $0.start <= now && look.conditions.all[$0.series]?.isBehind != true
         }
         let starts = Dictionary(grouping: records, by: \.series).mapValues {

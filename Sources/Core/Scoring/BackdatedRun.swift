@@ -77,7 +77,9 @@ package struct BackdatedRun: Sendable {
                 (vigil.timeBeforeStep, vigil.hasStepped) = (max(vigil.timeBeforeStep ?? step, step), true)
                 for index in vigil.rechecks.indices { vigil.rechecks[index].note(sinceStep: points.map(\.time)) }
             }
-            if state.vigil?.timeBeforeStep ?? .distantPast < step { open.series[series]?.unsaved.noteNews() }
+            if state.vigil?.timeBeforeStep ?? .distantPast < step || state.vigil?.hasStepped != true {
+                open.series[series]?.unsaved.noteNews()
+            }
         }
         let since = later.filter { $0.time < wall }
         guard !new.isEmpty, !since.isEmpty else { return ended }

@@ -24,6 +24,10 @@ struct LateFaults: Hashable, Sendable {
 
     func contains(_ time: Instant) -> Bool { groups.contains { $0.times.contains(time) } }
 
+    func has(after: Instant, through: Instant) -> Bool {
+        groups.contains { after < $0.times.upperBound && $0.times.lowerBound <= through }
+    }
+
     /// From when the readings must be checked again, now that one for this time has come.
     func start(changedAt time: Instant) -> Instant? {
         groups.lazy.filter { $0.times.lowerBound < time && time < $0.end }.map(\.times.lowerBound).min()

@@ -25,7 +25,7 @@ struct LateRun: Hashable, Sendable {
     /// Those of the present breach.
     private var records: [AnomalyEpisode] = []
     @Indirect private var peak = BreachPeak()
-    /// Whether the run has come oldest first and begun in no known fault, so that it sees whole breaches.
+    /// Whether the run has come oldest first and met no known fault, so that it sees whole breaches.
     private var isInOrder: Bool
     private var isNewestFirst = true
 
@@ -44,7 +44,11 @@ struct LateRun: Hashable, Sendable {
         _ now: Moment
     ) -> Verdict? {
         let (before, previous, time) = (limits, exchange(&last, with: reading) ?? reading, reading.time)
-        (heardAt, isInOrder) = (now, isInOrder && previous.time <= time)
+        (heardAt, isInOrder) = (
+            now,
+            isInOrder && previous.time <= time
+                && state.vigil?.lateFaults.has(after: previous.time, through: time) != true
+        )
         isNewestFirst = isNewestFirst && time <= previous.time
         // Readings that are far apart may be of two faults, with the good ones between them still to come.
         if time.microseconds(since: previous.time).magnitude > AnomalyEpisode.gapMax {
@@ -59,7 +63,10 @@ struct LateRun: Hashable, Sendable {
         {
             take(previous, held, in: state, &faults)
         }
-        if !limits.continues(before) { faults += finish(at: time, in: state) }
+        if !limits.continues(before) {
+            let whole = finish(at: time, in: state)
+            faults = faults.filter { one in !whole.contains { $0.id == one.id } } + whole
+        }
         if let broken {
             take(reading, broken, in: state, &faults)
             return state.verdict(on: reading.value, at: time, breaking: broken.limit, isLate: true)

@@ -9,7 +9,8 @@ struct LimitReplay {
     /// The breaches at the mark, and at the last reading.
     private(set) var atMark: LimitWatch
     private(set) var last: LimitWatch
-    private(set) var hasSeenGoodValue = false
+    /// Whether a good value or a swing shows where the last breach has begun.
+    private(set) var hasSeenStart = false
     /// The number of `faults` that are over.
     private var endedCount = 0
     private var newest: HistoryPoint?
@@ -91,7 +92,7 @@ struct LimitReplay {
             if isProof { end(at: point.time) }
             endedCount = faults.count
         }
-        (newest, hasSeenGoodValue) = (point, hasSeenGoodValue || !last.isBreached)
+        (newest, hasSeenStart) = (point, hasSeenStart || !last.isBreached || (hasSwung && before.isBreached))
         guard let beyond = broken ?? last.mildest(of: known) else { return }
         isLate = (isLate && last.continues(before)) || state.vigil?.lateFaults.contains(point.time) == true
         guard broken != nil || isLate else { return peak.take(reading(at: point), waitingFor: beyond) }

@@ -115,7 +115,7 @@ extension SeriesState {
             replay.end(at: last.time.advanced(byMicroseconds: 1))
         } else if hasMissed, !span.isBeforeStep {
             // A late good value may part the breach from an earlier one that it seemed to continue.
-            let isSure = waited && !isCut && !replay.lastingRecords.isEmpty && replay.hasSeenGoodValue
+            let isSure = waited && !isCut && !replay.lastingRecords.isEmpty && replay.hasSeenStart
             let lasting = limits.adopt(from: replay.last, seenThrough: newest, isSure: isSure)
             span.adopted.formUnion(lasting)
             for run in lasting where !before.runs.contains(run) && (limits.told != before.told || lateStart != nil) {

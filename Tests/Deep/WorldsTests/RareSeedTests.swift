@@ -57,6 +57,7 @@ import Testing
     /// A clock that steps teaches no rhythm, and brings no old record back.
     @Test(arguments: [
         1_059_216, 1_064_376, 1_065_264, 1_066_134, 1_081_231, 1_091_158, 1_096_629, 1_126_799, 1_150_272, 1_151_856,
+        1_221_038,
     ])
     func aStepOfTheClockLeavesNoTrace(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
 
@@ -71,7 +72,9 @@ import Testing
         #expect(UploadWorld(seed: seed, isWide: false).findings == [])
     }
 
-    @Test(arguments: [12_049, 12_079, 12_220, 12_626, 12_628, 12_654, 12_665, 13_149, 13_394])
+    @Test(arguments: [
+        12_049, 12_079, 12_220, 12_626, 12_628, 12_654, 12_665, 13_149, 13_394, 13_829, 13_900, 13_910, 14_114, 14_180,
+    ])
     func swingsAndBlipsInAnUploadLeaveATrueRecord(seed: UInt64) { #expect(UploadWorld(seed: seed).findings == []) }
 
     @Test(arguments: [1_200_202, 1_200_469, 1_201_415])

@@ -98,7 +98,7 @@ extension NodeTests.Receiver {
                     finding: limit.finding(value), model: limit.model)
                 return Alert(episode, fate: .told)
             }
-            _ = try await node.actions.desk.record(AlertChange(alerts: rows), at: now)
+            _ = try await (node.actions as? AlarmActions)?.desk.record(AlertChange(alerts: rows), at: now)
             for kind in [AlarmAct.Kind.acknowledge, .unacknowledge] {
                 _ = try await node.actions.act(kind, on: rows[0].id, by: "anna", note: "", rev: nil)
                 let stored = try await store.alarms(AlarmQuery(device: series.device, limit: 9))
