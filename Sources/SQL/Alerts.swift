@@ -77,6 +77,9 @@ package enum AlertTable {
     /// The assignment of an upsert that follows `Alert.limitSince(joining:)`.
     package static let limitSince = """
         limit_since = CASE
+            WHEN alerts.kind = 'fleet' THEN coalesce(
+                CASE WHEN excluded.limit_since < alerts.limit_since THEN excluded.limit_since END,
+                alerts.limit_since, excluded.limit_since)
             WHEN alerts.through = excluded.through AND alerts.corrections <> excluded.corrections THEN coalesce(
                 CASE WHEN alerts.corrections > excluded.corrections THEN alerts.limit_since END,
                 excluded.limit_since, alerts.limit_since)

@@ -39,7 +39,7 @@ package enum MemberTable {
             }
         }
         func corrects(_ one: String, _ other: String) -> String {
-            "coalesce(\(one).corrections > \(other).corrections AND \(one).ended > \(other).start, false)"
+            "(\(one).corrections > \(other).corrections AND coalesce(\(one).ended > \(other).start, true))"
         }
         let replaces = "(excluded.start > known.start OR \(corrects("excluded", "known")))"
         let endsLater = "coalesce(excluded.ended > known.ended, excluded.ended IS NOT NULL)"

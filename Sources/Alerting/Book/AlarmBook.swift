@@ -88,7 +88,6 @@ struct AlarmBook: Hashable, Sendable {
         entry.checkEnd(at: step.moment, among: lines[line])
         let new = entry.episode
         if new.start < old.start { lines.moveHeld(in: line, from: old.start, to: new.start) }
-        if new.score > old.score { incidents.takePeak(of: entry, context, &step) }
         rate(&entry, &step)
         let isGraver = new.score > old.score || entry.alert.priority > priority
         if isGraver || new.start < old.start || entry.isOver || new.limitSince != old.limitSince { step.store(entry) }
@@ -104,7 +103,9 @@ struct AlarmBook: Hashable, Sendable {
             guard entry.isSame(episode), episode.end != nil || entry.episode.start < end,
                 end <= entry.episode.end ?? entry.alert.through
             else { continue }
-            if lines[line].contains(where: { $0.runsAcross(entry) }) { continue }
+            if lines[line].contains(where: { $0.runsAcross(entry) || $0.isNearer(to: episode, than: entry) }) {
+                continue
+            }
             entry.episode = entry.episode.with(peakOf: episode, end: entry.episode.end)
             if entry.isOver, !episode.isWatchedFault {
                 entry.alert.priority = max(entry.alert.priority, context.priority(of: entry, at: step.time))
@@ -229,6 +230,7 @@ struct AlarmBook: Hashable, Sendable {
         let old = entry.alert.priority
         entry.alert.priority = max(old, context.priority(of: entry, at: step.time))
         let hasRisen = entry.alert.priority > old
+        incidents.follow(entry)
         if case .member(let id) = entry.fate, hasRisen { incidents.raise(id, to: entry.alert.priority, context, &step) }
         let isAdmitted = admit(&entry, isNews: isNews && entry.isPart, &step)
         follow(entry, isNews: isNews || isAdmitted || hasRisen, hasRisen: hasRisen, &step)

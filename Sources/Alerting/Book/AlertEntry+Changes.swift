@@ -66,7 +66,11 @@ extension AlertEntry {
             (before, knownSince, settlesAt) = (alert, new.knownSince, new.settlesAt)
             if new.episode.limitSide != nil { lastBreach = new.lastBreach ?? new.episode.finding }
             episode.ending = new.episode.ending
-            if new.episode.namesState, new.episode.value != (present ?? episode).value {
+            // A person may have seen the alarm after the time of a fault that came late.
+            let isLate =
+                new.alert.what == .limit
+                && new.episode.end.map { step.time.microseconds(since: $0) > ReadingAge.lateMin } == true
+            if isLate || (new.episode.namesState && new.episode.value != (present ?? episode).value) {
                 alert.news = Alert.News(start: new.alert.through, heard: step.time)
             }
             episode.finding = episode.finding.closed(by: nil)

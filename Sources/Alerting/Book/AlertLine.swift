@@ -75,6 +75,8 @@ struct AlertEntry: Hashable, Sendable {
     /// The alert as it is stored, except for its fate.
     var alert: Alert
     var fate: Fate
+    /// The start with which it was first heard. Late readings can move the episode's, so incidents know it by this one.
+    let firstStart: Instant
     /// When the sender learned of the latest occurrence.
     var knownSince: Moment
     /// When the episode was last seen.
@@ -121,7 +123,7 @@ struct AlertEntry: Hashable, Sendable {
         self.alert = alert
         self.fate = fate
         self.touched = touched
-        knownSince = touched
+        (knownSince, firstStart) = (touched, alert.episode.start)
         provenEnd = alert.corrections > 0 ? alert.episode.end : nil
         hasSeveralReadings = alert.episode.hasSeveralReadings
     }
@@ -224,9 +226,16 @@ struct AlertEntry: Hashable, Sendable {
     func isReplaced(among others: [AlertEntry], _ context: AlarmContext) -> Bool {
         let returns = isFromStore && others.contains { $0.fate == .held && $0.isOver && isContinued(by: $0, context) }
         return others.contains {
-            let wasToldBefore = $0.fate == .told && $0.knownSince < knownSince && $0.isFar(from: episode)
-            return isReplaced(by: $0, context) && !wasToldBefore && !(returns && $0.isOver)
+            let wasToldBefore = $0.fate == .told && $0.knownSince < knownSince
+            return isReplaced(by: $0, context)
+                && !(returns ? $0.isOver || wasToldBefore : wasToldBefore && $0.isFar(from: episode))
         }
+    }
+
+    /// Whether a reading is this alarm's, although the end of a much earlier one seems to cover it too.
+    func isNearer(to other: AnomalyEpisode, than earlier: AlertEntry) -> Bool {
+        earlier.episode.start < episode.start && earlier.isFar(from: episode) && isSame(other)
+            && episode.start <= other.peak
     }
 
     /// The time of the last reading that is known to be part of the fault.

@@ -67,7 +67,7 @@ enum FaultRecords {
     /// Gives an active alarm the earlier part of its breach, which has come late.
     static func extendActive(backTo fault: AnomalyEpisode, _ book: inout AlarmBook, _ step: inout Step) {
         for (index, var entry) in book.lines[AlertLine(fault)].enumerated()
-        where !entry.isOver && entry.fate.written != nil && !entry.episode.isOnOtherSide(of: fault) {
+        where !entry.isOver && entry.fate != .held && !entry.episode.isOnOtherSide(of: fault) {
             let old = entry.episode
             guard let since = fault.limitSince, let known = old.limitSince,
                 since != known || fault.start < entry.alert.through,
@@ -123,7 +123,6 @@ enum FaultRecords {
             first.episode.start.microseconds(since: fault.start) < book.limits.sameWithin
         else { return }
         first.episode = first.episode.with(start: fault.start, end: first.episode.end)
-        book.editIncidents { incidents, _, _ in incidents.correct(first, from: first.episode.end) }
         book.keep(first, at: index, &step)
     }
 }

@@ -68,11 +68,38 @@ struct OwnersWord {
     /// Whether a past fault seems to reach into a distant active alarm. Only the rest of its upload can tell if it does.
     func awaitsRest(of fault: AnomalyEpisode, in book: AlarmBook) -> Bool {
         guard let condition = conditions.all[fault.series], !condition.isBehind, fault.provenEnd == nil,
-            fault.end == nil || condition.breachedSince ?? .distantFuture <= fault.start
+            condition.breachedSince ?? .distantFuture <= fault.end ?? .distantFuture
         else { return false }
         return book.lines[AlertLine(fault)].contains {
-            $0.fate == .told && !$0.isOver && $0.episode.model == fault.model && !$0.episode.isOnOtherSide(of: fault)
+            $0.fate != .muted && $0.fate != .unwanted && !$0.isOver && $0.episode.model == fault.model
+                && !$0.episode.isOnOtherSide(of: fault)
                 && $0.isFar(from: fault.with(end: fault.start))
+        }
+    }
+
+    /// Whether an unknown fault seems to end with a value that breaks the same limit, whose `for` still runs. Its owner joins the two in its next round.
+    func isAboutToLast(_ fault: AnomalyEpisode, in book: AlarmBook) -> Bool {
+        guard let end = fault.end, fault.provenEnd == nil, fault.isWatchedFault,
+            let condition = conditions.all[fault.series], !condition.isBehind,
+            let since = condition.breachedSince, case let row = condition.row.metric, since <= end, end <= row.time,
+            condition.row.isSignOfLife, fault.finding.isBroken(by: row.value) == true
+        else { return false }
+        return book.lines[AlertLine(fault)].allSatisfy { $0.isOver && !$0.isSame(fault) }
+    }
+
+    /// A late good value takes back the earlier start that other late readings have given an active breach.
+    func partBreaches(_ book: inout AlarmBook, _ step: inout Step) {
+        for (series, condition) in conditions.all where !condition.isBehind {
+            for (index, var entry) in book.lines[AlertLine(series, .anomaly)].enumerated()
+            where !entry.isOver && entry.alert.corrections > 0 {
+                guard let since = condition.breachedSince, entry.episode.limitSince ?? since < since,
+                    since <= entry.alert.through
+                else { continue }
+                (entry.episode.limitSince, entry.alert.corrections) = (
+                    since, min(entry.alert.corrections, .max - 1) + 1
+                )
+                book.keep(entry, at: index, &step)
+            }
         }
     }
 
@@ -118,7 +145,7 @@ struct OwnersWord {
                 guard isGone, let before = entry.goneAt, before >= entry.confirmed,
                     step.moment.microseconds(since: entry.confirmed) >= book.limits.standsFor
                 else { continue }
-                let end = entry.end(notBefore: row.time > entry.alert.through ? row.time : step.time)
+                let end = entry.end(notBefore: row.time >= entry.alert.through ? row.time : step.time)
                 book.hear(entry.episode.with(start: entry.alert.through, end: end), .store, &step)
             }
         }
@@ -147,7 +174,7 @@ struct OwnersWord {
             || (context.holdsLimits(row)
                 && row.metric.time > max(entry.episode.peak, entry.episode.limitSince ?? .distantPast))
         return entry.episode.isWatchedFault && condition.breachedSince == nil && row.metric.verdict.result != .anomaly
-            && (condition.isBehind || (isSure && row.metric.time > entry.alert.through))
+            && (condition.isBehind || (isSure && row.metric.time >= entry.alert.through))
     }
 
     private func presence(for silence: AnomalyEpisode, _ condition: SeriesCondition) -> SeriesCondition.Presence {

@@ -38,6 +38,7 @@ struct StoreIntake {
         book.editIncidents { $0.take(look, in: &$1, $2, &step) }
         endRemoved(&book, &step)
         word.endWhatIsOver(&book, &step)
+        word.partBreaches(&book, &step)
     }
 
     private func hear(
@@ -47,6 +48,7 @@ struct StoreIntake {
         guard episode.ending == nil, !word.awaits(episode) else { return }
         let line = AlertLine(episode)
         if word.isBygone(episode, isUntaken: isUntaken, in: book) { return }
+        if word.isAboutToLast(episode, in: book) { return }
         // A new sender does not know how far the records of an alarm have reached.
         if !isUntaken, book.lines[line].contains(where: { $0.isFar(from: episode) && $0.episode.overlaps(episode) }) {
             return
@@ -103,6 +105,7 @@ struct StoreIntake {
             }
             entry.episode.limitSince = since
             book.mark(at: index, in: line) { $0 = entry }
+            book.editIncidents { incidents, _, _ in incidents.follow(entry) }
             if book.context.pauses.owes(entry) { book.keep(entry, at: index, &step) } else { step.store(entry) }
         }
     }
@@ -196,7 +199,7 @@ struct StoreIntake {
             let known = Set(episodes.map(AlertLine.init))
             for member in fleet.open.sorted(by: { ($0.start, $0.line) < ($1.start, $1.line) })
             where member.start < look.request.from && !known.contains(member.line) {
-                miss(in: member.line, &book, &step) { $0.episode.start == member.start }
+                miss(in: member.line, &book, &step) { $0.firstStart == member.start }
             }
             return
         }

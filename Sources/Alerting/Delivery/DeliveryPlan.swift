@@ -211,7 +211,8 @@ package final class DeliveryPlan {
                 $0.messages.last { $0.created <= end.created }?.key.event.isEnd == false
             })
         {
-            return max(made(end), alert.through)
+            let behind = messages.filter { $0.created > end.created }.map(made).filter { $0 < made(end) }
+            return behind.min() ?? max(made(end), alert.through)
         }
         let told = messages.filter {
             !$0.key.event.isEnd && $0.priority ?? alert.priority >= alert.priority

@@ -24,6 +24,8 @@ struct FleetIncident: Hashable, Sendable {
     /// A finding that has the worst broken limit, if there is one.
     @Indirect private var worstLimit: Finding
     var open: Set<Member> = []
+    /// The start from which it takes members. Late readings do not move it.
+    private let firstStart: Instant
     /// The latest end among the members that have ended.
     var lastEnd: Instant
     /// Of silences: the earliest time at which a member's next reading was due. The common cause came before it.
@@ -49,7 +51,7 @@ struct FleetIncident: Hashable, Sendable {
 
     /// Whether the episode belongs to this incident. One that outlasts the incident is a separate alarm.
     func covers(_ episode: AnomalyEpisode, _ limits: AlertLimits) -> Bool {
-        let (first, last, start) = (alert.episode.start, alert.through, episode.start)
+        let (first, last, start) = (firstStart, alert.through, episode.start)
         if lists(episode) || sharesCause(episode) || (spans(start) && !isOfSite) {
             return !isOver || episode.end != nil
         }
@@ -86,16 +88,16 @@ struct FleetIncident: Hashable, Sendable {
             return false
         }
         return lists(episode) || sharesCause(episode)
-            || (!isOfSite && episode.start <= alert.through && episode.due >= alert.episode.start)
+            || (!isOfSite && episode.start <= alert.through && episode.due >= firstStart)
     }
 
     /// Whether `start` lies between the starts of the first and last members.
-    func spans(_ start: Instant) -> Bool { start >= alert.episode.start && start <= alert.through }
+    func spans(_ start: Instant) -> Bool { start >= firstStart && start <= alert.through }
 
     init(_ alert: Alert, lastEnd: Instant, tellAt: Moment?, joinedAt: Moment) {
         self.alert = alert
         self.lastEnd = alert.members.values.compactMap(\.end).reduce(lastEnd, max)
-        self.tellAt = tellAt
+        (self.tellAt, firstStart) = (tellAt, alert.episode.start)
         self.joinedAt = joinedAt
         worstLimit = alert.episode.finding
     }
@@ -124,7 +126,7 @@ struct FleetIncident: Hashable, Sendable {
         if let end = member.end {
             lastEnd = max(lastEnd, end)
         } else if open.count < limits.fleetMembersMax {
-            open.insert(Member(line: line, start: member.start))
+            open.insert(Member(line: line, start: entry.firstStart))
         }
     }
 
@@ -145,7 +147,8 @@ struct FleetIncident: Hashable, Sendable {
             // Only a later start opens a row again, as for a silence that a late reading had cancelled.
             start = old.start.advanced(byMicroseconds: old.end != nil && episode.end == nil ? 1 : 0)
         }
-        let new = IncidentMember(start: start, end: episode.end, ending: episode.end == nil ? nil : episode.ending)
+        var new = IncidentMember(start: start, end: episode.end, ending: episode.end == nil ? nil : episode.ending)
+        if let old, old.end ?? start <= start { new.corrections = old.corrections }
         alert.members[episode.series.device] = old?.joined(with: new) ?? new
     }
 
@@ -158,17 +161,15 @@ struct FleetIncident: Hashable, Sendable {
             start: row.start, end: end, ending: ending, corrections: row.corrections)
     }
 
-    /// Gives a member that has ended the times that late readings show. Call `takeCorrections` afterwards.
+    /// Gives a member that has ended the end that late readings show. Call `takeCorrections` afterwards.
     mutating func correct(_ entry: AlertEntry, from old: Instant?) {
-        let (episode, start) = (entry.episode, entry.alert.times == 1 ? entry.episode.start : entry.alert.through)
+        let episode = entry.episode
         guard var row = alert.members[episode.series.device], old != nil, row.end == old,
             AlertLine(episode).group == group
         else {
             return
         }
         (row.end, row.corrections) = (episode.end, min(row.corrections, .max - 1) + 1)
-        row.start = min(row.start, start)
-        alert.episode = alert.episode.with(start: min(alert.episode.start, start), end: alert.episode.end)
         (alert.members[episode.series.device], isCorrected) = (row, true)
     }
 
@@ -220,22 +221,43 @@ struct FleetIncident: Hashable, Sendable {
             start: row.start, end: time, ending: .deleted, corrections: row.corrections)
     }
 
-    /// - Returns: true if the member is now the worst of all.
-    mutating func takePeak(of member: AnomalyEpisode) -> Bool {
-        guard member.score > alert.episode.score, !isOver else { return false }
-        describe(with: member)
-        return true
+    /// Whether a member has a worse value or an earlier time than the incident shows.
+    func isBehind(_ entry: AlertEntry) -> Bool {
+        let member = entry.episode
+        guard
+            entry.incident == alert.id || open.contains(Member(line: AlertLine(member), start: entry.firstStart))
+                || (entry.isOver && entry.alert.times == 1 && AlertLine(member).group == group
+                    && alert.members[member.series.device]?.end == member.end)
+        else { return false }
+        return member.score > alert.episode.score || earlierStart(of: entry) != nil
+            || member.limitBrokenSince ?? .distantFuture < alert.episode.limitSince ?? .distantFuture
+    }
+
+    mutating func follow(_ entry: AlertEntry) {
+        describe(with: entry.episode)
+        guard let start = earlierStart(of: entry), var row = alert.members[entry.episode.series.device] else { return }
+        (row.start, row.corrections) = (start, min(row.corrections, .max - 1) + 1)
+        alert.members[entry.episode.series.device] = row
+        alert.episode = alert.episode.with(start: min(alert.episode.start, start), end: alert.episode.end)
+    }
+
+    private func earlierStart(of entry: AlertEntry) -> Instant? {
+        let start = entry.episode.start
+        guard let row = alert.members[entry.episode.series.device], row.end == entry.episode.end else { return nil }
+        return start < min(row.start, entry.firstStart) ? start : nil
     }
 
     /// Brings the peak and the finding up to date.
     private mutating func describe(with member: AnomalyEpisode) {
         var finding = alert.episode.finding
+        let since = [alert.episode.limitSince, member.limitBrokenSince].compactMap(\.self).min()
         if member.score >= alert.episode.score, member.limitSide != nil { worstLimit = member.finding }
         if member.score > alert.episode.score {
             alert.episode = alert.episode.with(peakOf: member, end: alert.episode.end)
         }
+        alert.episode.limitSince = since
         // A restored incident keeps the previous sender's finding until all its devices are known again.
-        if devices.count == alert.devices {
+        if devices.count == alert.devices, !isOver || alert.members.values.allSatisfy({ $0.end != nil }) {
             finding = .group(
                 of: alert.devices, naming: names, more: alert.devices - names.count, isSilence: alert.cause == .silence,
                 worst: worstLimit)

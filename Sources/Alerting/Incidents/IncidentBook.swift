@@ -73,9 +73,8 @@ struct IncidentBook: Hashable, Sendable {
         join(id, entry, context, &step)
     }
 
-    mutating func takePeak(of entry: AlertEntry, _ context: AlarmContext, _ step: inout Step) {
-        guard let id = entry.incident, all.edit(id, { $0.takePeak(of: entry.episode) }) == true else { return }
-        raise(id, to: entry.alert.priority, context, &step)
+    mutating func follow(_ entry: AlertEntry) {
+        if entry.episode.kind == .anomaly || !entry.isOver { all.follow(entry) }
     }
 
     /// An incident's message names no state, and comes again after *Seen* only if its priority rises.
@@ -142,7 +141,7 @@ struct IncidentBook: Hashable, Sendable {
                 continue
             }
             lines[member.line, index].fate = .held
-            lines.gather(member.line, from: member.start, until: step.moment)
+            lines.gather(member.line, from: lines[member.line, index].episode.start, until: step.moment)
         }
     }
 

@@ -104,9 +104,16 @@ struct Incidents: Hashable, Sendable {
         if all[id]?.alert.members[device] != nil { byDevice[device, default: []].insert(id) }
     }
 
+    /// Has the incidents of an entry take what has since become known of it.
+    mutating func follow(_ entry: AlertEntry) {
+        for id in byDevice[entry.episode.series.device] ?? [] where all[id]?.isBehind(entry) == true {
+            edit(id, isToStore: true) { $0.follow(entry) }
+        }
+    }
+
     /// Removes an ended entry from its incidents' open members.
     mutating func end(_ entry: AlertEntry) {
-        let member = FleetIncident.Member(line: AlertLine(entry.episode), start: entry.episode.start)
+        let member = FleetIncident.Member(line: AlertLine(entry.episode), start: entry.firstStart)
         let ids = (byDevice[entry.episode.series.device] ?? []).union([entry.incident].compactMap(\.self))
         for id in ids where all[id]?.open.contains(member) == true {
             edit(id, isToStore: true) {

@@ -26,4 +26,20 @@ package enum ProvenRows {
         }
         return all.sorted { $0.time > $1.time }
     }
+
+    /// Gives each episode the `limitSince` of its last record. No verdict shows when a `for` began.
+    package static func dated(_ episodes: [AnomalyEpisode], by faults: [AnomalyEpisode]) -> [AnomalyEpisode] {
+        let records = Dictionary(grouping: faults.filter { $0.limitSince != nil }, by: \.series).mapValues {
+            $0.sorted { $0.start < $1.start }
+        }
+        return episodes.map { episode in
+            let own = records[episode.series] ?? []
+            let before = own[..<own.partitionPoint { $0.start < episode.end ?? .distantFuture }]
+            var dated = episode
+            // A `for` that runs out between two readings has its record just before the first anomalous one.
+            dated.limitSince =
+                before.reversed().prefix(while: episode.overlaps).first { $0.model == episode.model }?.limitSince
+            return dated
+        }
+    }
 }

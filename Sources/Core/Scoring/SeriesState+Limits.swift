@@ -72,6 +72,7 @@ extension SeriesState {
         if hasVigil || reading.time < time ?? reading.time {
             keepVigil { [time] in $0.take(reading, after: time, now) }
         }
+        if verdict.isLate, !reading.isHistory { keepVigil { $0.importedThrough = reading.time } }
         let known = index.limits(of: series)
         if !known.isEmpty { followTrend(reading, known) }
         if !known.isEmpty, !reading.isHistory { suspectGap(before: reading) }
@@ -80,7 +81,6 @@ extension SeriesState {
         var broken = limits.take(reading.value, at: reading.time, until: reading.time, known, usual: usual)
         // History raises no alarm, so what it broke is news with the first live reading.
         if verdict.isLate { broken?.isNew = true }
-        if reading.isHistory, limits.isBreached { keepVigil { $0.importedThrough = reading.time } }
         guard !reading.isHistory else { return broken }
         if let time, !verdict.isLate, before.isBreached,
             let fault = fault(holding: held, from: time, until: reading.time, in: series, before, known),

@@ -20,7 +20,7 @@ struct Vigil: Hashable, Sendable {
     var lateFaults = LateFaults()
     /// Whether the saved state lacks a span of late readings.
     var hasUnsavedSpan = false
-    /// The time of the last imported reading that was beyond a limit. It has a late verdict too, but raises no alarm.
+    /// The time of the first live reading after an import, for an hour. Imports have late verdicts too, but raise no alarm.
     var importedThrough: Instant?
     /// Whether the last late reading was a sensor's error.
     var wasLateError = false
@@ -47,9 +47,10 @@ struct Vigil: Hashable, Sendable {
     /// Drops what was noted about the reading before.
     mutating func take(_ reading: SeriesState.Arrival, after time: Instant?, _ now: Moment) {
         if late?.isOver(at: now) == true { late = nil }
-        let dayAgo = reading.time.advanced(byMicroseconds: -ReadingBatch.bufferedAgeMax)
-        lateFaults.forget(before: dayAgo)
-        if importedThrough ?? dayAgo < dayAgo { importedThrough = nil }
+        lateFaults.forget(before: reading.time.advanced(byMicroseconds: -ReadingBatch.bufferedAgeMax))
+        if reading.time.microseconds(since: importedThrough ?? reading.time) > AnomalyEpisode.gapMax {
+            importedThrough = nil
+        }
         hasOutlivedEnd = hasOutlivedEnd || restedAt != nil
         (heldFor, silence, behind, missedBehind, restedAt, isTied, isFound) = (0, nil, nil, nil, nil, false, false)
         arrivedAt = timeBeforeStep == nil ? nil : reading.arrivedAt

@@ -174,7 +174,7 @@ struct Archive: ArchiveService {
         let records = try await store.faults(query).filter { $0.kind != .anomaly || stands($0.series, $0.start) }
         let anomalous = ProvenRows.corrected(
             try await store.anomalies(rows).filter { stands($0.series, $0.time) }, by: records)
-        let episodes = AnomalyEpisode.joined(AnomalyEpisode.episodes(of: anomalous))
+        let episodes = ProvenRows.dated(AnomalyEpisode.joined(AnomalyEpisode.episodes(of: anomalous)), by: records)
         let silences = try await store.silences(query)
         let incidents = try await IncidentMembers(reader: desk.both, now: clock.instant).incidents(query).map(\.episode)
         // Most faults are also in the readings, and are listed once.

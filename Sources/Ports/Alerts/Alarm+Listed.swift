@@ -118,6 +118,12 @@ extension Alarm {
             alarm.acknowledgement = seen
             if alarm.acknowledgement(at: seen.at) != nil { break }
         }
+        // Seeing an ended alarm of a limit marks all its rows, so this one came afterwards.
+        if let end = alert.episode.end, other.isOver, other.acknowledgement == nil, other.alert.what == .limit,
+            end <= other.alert.episode.start
+        {
+            alarm.acknowledgement = nil
+        }
         if let until = other.shelvedUntil { alarm.extendShelving(to: until, other.shelved) }
         return alarm
     }

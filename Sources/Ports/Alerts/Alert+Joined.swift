@@ -31,7 +31,9 @@ extension Alert {
 
     /// The later start of a breach. That of an earlier occurrence does not count if it lies after the alarm's return,
     /// because it then dates from before the clock went back. Nor does one that late readings have corrected.
+    /// An incident has the earliest of its members'.
     package func limitSince(joining other: Alert) -> Instant? {
+        if episode.kind == .fleet { return [episode.limitSince, other.episode.limitSince].compactMap(\.self).min() }
         if through == other.through, corrections != other.corrections,
             let corrected = (corrections > other.corrections ? self : other).episode.limitSince
         {

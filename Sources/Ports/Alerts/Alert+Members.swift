@@ -24,7 +24,7 @@ package struct IncidentMember: Hashable, Sendable {
     }
 
     private func corrects(_ other: IncidentMember) -> Bool {
-        corrections > other.corrections && end ?? other.start > other.start
+        corrections > other.corrections && end ?? .distantFuture > other.start
     }
 }
 

@@ -61,6 +61,7 @@ struct LateThawTests {
             series: late.series, time: late.start, value: 9, score: late.score, model: late.model, normalAfter: nil)
         let episodes = AnomalyEpisode.episodes(of: ProvenRows.corrected([row], by: [late, proven]))
         #expect(episodes.map(\.start) == [proven.start] && episodes.map(\.end) == [proven.end])
+        #expect(ProvenRows.dated(episodes, by: [proven]).map(\.limitSince) == [proven.limitSince])
     }
 
     private func thaw(of device: String, until end: Double, isProven: Bool) -> AnomalyEpisode {
@@ -128,6 +129,29 @@ struct LateThawTests {
         }
         pass(150)
         #expect(site.alarm?.alert.episode.end == end)
+    }
+
+    @Test(arguments: [false, true]) mutating func aThawThatComesAfterSeenIsUnseen(hasOwnRow: Bool) throws {
+        let first = thaw(of: "d", until: -400, isProven: true)
+        let times = AlertBench.episode("d", -300, -200)
+        let second = first.with(id: times.id, start: times.start, end: times.end)
+        var seen: Alarm?
+        for fault in [first, second] {
+            site.sender.give(.heard([fault]))
+            pass(10)
+            if seen == nil,
+                case .done(let done)? = site.alarm?.after(AlarmAct(.acknowledge, by: "a", at: site.sender.time))
+            {
+                seen = done
+            }
+        }
+        var rows = [try #require(seen)]
+        if hasOwnRow {
+            rows.append(Alarm(Alert(second, fate: .told)))
+        } else {
+            rows[0].alert = try #require(site.alarm).alert
+        }
+        #expect(Alarm.listed(rows, []).map { $0.state(at: site.sender.time) } == [.unseen])
     }
 
     @Test mutating func aRecordThatWasTakenStillShortensAnAlarm() {

@@ -39,11 +39,14 @@ struct OvertakenTests {
         #expect(last.faults.map(\.provenEnd) == [owner.time(ago: 8_000)])
     }
 
-    @Test func anImportThatGoesLiveRaisesNothing() {
+    @Test(arguments: [false, true]) func anImportThatGoesLiveRaisesNothing(hadLimit: Bool) {
         var owner = FaultBench(for: 0)
+        let limits = owner.models.limits
+        if !hadLimit { owner.models.limits = LimitIndex() }
         owner.hear(9, ago: 9_000, isHistory: true)
         owner.hear(4, ago: 8_000, isHistory: true)
         owner.hear(4)
+        owner.models.limits = limits
         OvertakenReadings.take(owner.stored, of: series, into: &owner.slot, owner.models)
         owner.compare(for: 200)
         #expect(owner.faults == [])

@@ -57,7 +57,7 @@ import Testing
     /// A clock that steps teaches no rhythm, and brings no old record back.
     @Test(arguments: [
         1_059_216, 1_064_376, 1_065_264, 1_066_134, 1_081_231, 1_091_158, 1_096_629, 1_126_799, 1_150_272, 1_151_856,
-        1_221_038,
+        1_221_038, 1_232_410, 1_232_602,
     ])
     func aStepOfTheClockLeavesNoTrace(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
 
@@ -74,11 +74,15 @@ import Testing
 
     @Test(arguments: [
         12_049, 12_079, 12_220, 12_626, 12_628, 12_654, 12_665, 13_149, 13_394, 13_829, 13_900, 13_910, 14_114, 14_180,
+        15_361, 18_460, 18_500,
     ])
     func swingsAndBlipsInAnUploadLeaveATrueRecord(seed: UInt64) { #expect(UploadWorld(seed: seed).findings == []) }
 
     @Test(arguments: [1_200_202, 1_200_469, 1_201_415])
     func aRecordSpeaksOnlyOfItsOwnBreach(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
+
+    @Test(arguments: 1...60 as ClosedRange<UInt64>)
+    func aBacklogJoinsTheIncidentThatItHasBegun(seed: UInt64) { #expect(GatewayWorld(seed: seed).findings == []) }
 
     /// A backlog meets planned work, a night, a seen alarm, a swing or a feed that lags.
     @Test(arguments: [1_030_525, 1_043_603, 1_044_821, 1_048_788, 1_050_152, 1_052_815, 1_052_847])

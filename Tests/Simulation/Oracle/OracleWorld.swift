@@ -76,7 +76,7 @@ package final class OracleWorld {
     /// - Parameter script: Replaces the plant and its troubles. The caller then makes the checks.
     init(
         seed: UInt64, isWide: Bool, hasVat: Bool = false, fault: Fault? = nil, isTelling: Bool, garbles: Bool = false,
-        script: (probe: OraclePlant.Probe, troubles: [OracleWeather.Period])?
+        script: (probes: [OraclePlant.Probe], troubles: [OracleWeather.Period])?
     ) {
         (self.fault, self.isTelling, self.garbles, isScripted) =
             (fault, isTelling, garbles, script != nil)
@@ -87,7 +87,7 @@ package final class OracleWorld {
         extras = isWide ? OracleExtras(seed: random.next(), hasVat: hasVat, &plant) : OracleExtras()
         people = OraclePeople(extras, weather, &store)
         truth = OracleTruth(plant, weather, extras)
-        if let script { plant = OraclePlant([script.probe]) }
+        if let script { plant = OraclePlant(script.probes) }
         (self.plant, self.store) = (plant, store)
         let places = plant.places
         limits = LimitIndex(plant.limits, places: DeviceMap(places))

@@ -48,7 +48,7 @@ package struct UploadWorld {
         let trouble: OracleWeather.Trouble? = random.pick([nil, nil, .handOver, .senderDown, .ownerDown, .storeAway])
         let world = OracleWorld(
             seed: seed, isWide: false, isTelling: isTelling,
-            script: (probe, trouble.map { [.init(trouble: $0, span: at..<at + 10)] } ?? []))
+            script: ([probe], trouble.map { [.init(trouble: $0, span: at..<at + 10)] } ?? []))
         story = ["\(order) every \(pause) s: \(thaws)"] + world.story
         check(world, isCalm: trouble == nil)
     }

@@ -1,0 +1,58 @@
+import Core
+import Ports
+import Telemetry
+
+/// A gateway is back after two hours in which its freezers have thawed. It sends their present values, and then its backlog.
+package struct GatewayWorld {
+    private static let (interval, thawedAt, mendedAt, worst) = (60, -7_200, 1_800, 30.0)
+
+    package private(set) var findings: [String] = []
+    package let story: [String]
+
+    package init(seed: UInt64, isTelling: Bool = false) {
+        var random = SeededGenerator(seed: seed)
+        let (patience, uploadAt, count) = (
+            random.pick([0, 10, 300]), random.pick([0, 6, 30, 400]), random.pick([1, 6])
+        )
+        let metric = Metric(unchecked: "cold")
+        var probes = (0..<count).map { number in
+            let samples = stride(from: Self.thawedAt - 2 * Self.interval, to: OracleWorld.end, by: Self.interval).map {
+                at in
+                let value =
+                    at == Self.thawedAt / 2
+                    ? Self.worst - Double(number) : (Self.thawedAt..<Self.mendedAt).contains(at) ? 9 : OraclePlant.usual
+                return OraclePlant.Sample(at: at, value: value, arrival: at < 0 ? uploadAt + OracleWorld.step : at)
+            }
+            return OraclePlant.Probe(
+                series: Series(device: DeviceID(unchecked: "f\(number)"), metric: metric), interval: Self.interval,
+                route: .logger, samples: samples.sorted { $0.arrival < $1.arrival })
+        }
+        probes[0].limits = [
+            AlarmLimit(
+                id: "cold", metric: metric, low: nil, high: 8, hysteresis: 0, patience: OracleWorld.micro(patience),
+                priority: .high)
+        ]
+        let trouble: OracleWeather.Trouble? = random.pick([nil, .handOver, .senderDown, .ownerDown, .storeAway])
+        let at = uploadAt + random.even(in: 4..<200)
+        let world = OracleWorld(
+            seed: seed, isWide: false, isTelling: isTelling,
+            script: (probes, trouble.map { [.init(trouble: $0, span: at..<at + 10)] } ?? []))
+        story = world.story
+        let listed = Alarm.listed(Array(world.store.alarms.values), []).map(\.alert)
+        let time = world.weather.trueTime
+        let heard = world.receivers[0].log
+        if heard.contains(where: { $0.isRecovery && $0.at < Self.mendedAt }) {
+            findings.append("a lasting thaw has recovered")
+        }
+        if heard.last?.isRecovery != true { findings.append("the end is not told") }
+        if listed.map(\.devices) != [count] { findings.append("wrong alarms: \(listed.map(\.id))") }
+        for alert in listed {
+            let (episode, due) = (alert.episode, time(Self.thawedAt + patience + Self.interval))
+            let isTrue =
+                episode.limitSince == time(Self.thawedAt) && episode.end == time(Self.mendedAt)
+                && episode.value == Self.worst
+                && episode.start <= due && alert.members.values.allSatisfy { $0.start <= due && $0.end == episode.end }
+            if !isTrue { findings.append("wrong record: \(world.words(episode))") }
+        }
+    }
+}
