@@ -77,14 +77,13 @@ struct OwnersWord {
         }
     }
 
-    /// Whether an unknown fault seems to end with a value that breaks the same limit, whose `for` still runs. Its owner joins the two in its next round.
-    func isAboutToLast(_ fault: AnomalyEpisode, in book: AlarmBook) -> Bool {
+    /// Whether a fault seems to end with a value of the present breach, whose verdict is good because its `for` still ran.
+    func hasFalseEnd(_ fault: AnomalyEpisode) -> Bool {
         guard let end = fault.end, fault.provenEnd == nil, fault.isWatchedFault,
             let condition = conditions.all[fault.series], !condition.isBehind,
-            let since = condition.breachedSince, case let row = condition.row.metric, since <= end, end <= row.time,
-            condition.row.isSignOfLife, fault.finding.isBroken(by: row.value) == true
+            let since = condition.breachedSince, case let row = condition.row.metric, since <= end, end <= row.time
         else { return false }
-        return book.lines[AlertLine(fault)].allSatisfy { $0.isOver && !$0.isSame(fault) }
+        return fault.finding.isBroken(by: row.value) == true
     }
 
     /// A late good value takes back the earlier start that other late readings have given an active breach.

@@ -48,12 +48,17 @@ struct StoreIntake {
         guard episode.ending == nil, !word.awaits(episode) else { return }
         let line = AlertLine(episode)
         if word.isBygone(episode, isUntaken: isUntaken, in: book) { return }
-        if word.isAboutToLast(episode, in: book) { return }
         // A new sender does not know how far the records of an alarm have reached.
         if !isUntaken, book.lines[line].contains(where: { $0.isFar(from: episode) && $0.episode.overlaps(episode) }) {
             return
         }
         var episode = word.lasts(episode) ? episode.with(end: nil) : episode
+        if word.hasFalseEnd(episode) {
+            let met = book.lines[line].filter { $0.isSame(episode) }
+            // The owner joins it to the present breach in its next round. Only a pause that holds that back must not hide it.
+            if met.isEmpty, !book.lines[line].contains(where: { !$0.isOver && $0.fate == .muted }) { return }
+            if !met.isEmpty, met.allSatisfy({ !$0.isOver }) { episode.end = nil }
+        }
         // Each part of an upload takes its own first reading for the start of the breach.
         if let since = episode.limitSince,
             let known = book.lines[line].first(where: {

@@ -1,4 +1,5 @@
 import Core
+import Detection
 import Ports
 import Telemetry
 import Testing

@@ -7,18 +7,23 @@ extension ConformanceCase {
         var (worse, incident) = (plain("d", 1, score: 0.9), plain("*", 2, kind: .fleet))
         worse.episode.finding = AlarmLimit(id: "l", metric: worse.episode.series.metric, low: nil, high: 8).finding(9)
         worse.episode.finding.reason = "r"
-        let views: [(start: Int64, end: Int64, ending: Ending?, corrections: Int)] = [
+        let views: [(start: Int64, end: Int64?, ending: Ending?, corrections: Int)] = [
             (1, 5, nil, 0), (1, 4, .deleted, 0), (1, 6, .learned, 0), (0, 3, nil, 1), (1, 6, nil, 0), (7, 8, nil, 0),
+            (9, nil, nil, 0), (8, nil, nil, 1), (9, nil, nil, 0), (8, 10, nil, 1),
         ]
         var joined = incident
         for view in views {
             let member = IncidentMember(
-                start: Make.time(view.start), end: Make.time(view.end), ending: view.ending,
+                start: Make.time(view.start), end: view.end.map(Make.time), ending: view.ending,
                 corrections: view.corrections)
             incident.members = [DeviceID(unchecked: "a"): member]
+            incident.episode.limitSince = member.start
             joined = joined.joined(with: incident)
             _ = try await store.record(AlertChange(alerts: [incident]))
             #expect(try await store.alarms(AlarmQuery(limit: 9)).first?.alert.members == joined.members)
+            #expect(
+                try await store.alarms(AlarmQuery(limit: 9)).first?.alert.episode.limitSince
+                    == joined.episode.limitSince)
         }
         for one in [plain("d", 1), worse, plain("d", 1)] {
             _ = try await store.record(AlertChange(alerts: [one]))
