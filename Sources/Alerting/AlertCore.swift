@@ -216,14 +216,15 @@ package struct AlertCore: Hashable, Sendable {
     }
 
     private mutating func take(_ look: AlertPoll, _ step: inout Step) {
-        watch.noteAnswer(isFull: look.request.isFull, book.context, step)
+        watch.note(look, book.context, step)
         guard isSender else { return }
         recall(look, &step)
         if look.request.isFull { activeDevices = look.activeDevices }
         // The live feed may have brought a newer reading while the poll was on its way.
         let rows = look.conditions.all.values.map(\.row).filter { !messenger.hasHeard($0.series, since: watch.askedAt) }
         note(rows, now: step.moment)
-        let word = OwnersWord(conditions: look.conditions, informed: watch.answersSince ?? step.moment)
+        let word = OwnersWord(
+            conditions: look.conditions, former: watch.lastWords, informed: watch.answersSince ?? step.moment)
         let ended = FaultRecords.endingAtSwings(look, book.lines, at: step.time)
         StoreIntake(look: ended, watch: watch, word: word).take(&book, &step)
         guard look.request.isFull else { return }

@@ -65,16 +65,17 @@ enum FaultRecords {
     }
 
     /// Gives an active alarm the earlier part of its breach, which has come late.
-    static func extendActive(backTo fault: AnomalyEpisode, _ book: inout AlarmBook, _ step: inout Step) {
+    static func extendActive(backTo fault: AnomalyEpisode, isDated: Bool, _ book: inout AlarmBook, _ step: inout Step) {
         for (index, var entry) in book.lines[AlertLine(fault)].enumerated()
         where !entry.isOver && entry.fate != .held && !entry.episode.isOnOtherSide(of: fault) {
             let old = entry.episode
-            guard let since = fault.limitSince, let known = old.limitSince,
+            guard let known = old.limitSince, let since = isDated ? fault.limitSince : known,
                 since != known || fault.start < entry.alert.through,
                 old.start.microseconds(since: fault.start) < book.limits.sameWithin
             else { continue }
             entry.episode = old.with(
                 start: min(old.start, fault.start), peakOf: fault.score > old.score ? fault : nil, end: nil)
+            if !isDated { entry.episode.limitSince = known }
             // A graver limit may have been broken twice while a milder one's breach went on.
             if fault.model == entry.episode.model, entry.alert.news?.start ?? .distantPast <= fault.start,
                 since < known || (since > known && entry.alert.corrections > 0)

@@ -7,6 +7,8 @@ import Telemetry
 /// ended, because its order misleads after a step of the clock, and it has readings that nobody has judged.
 struct OwnersWord {
     let conditions: SeriesConditions
+    /// See `StoreWatch.lastWords`.
+    let former: [Series: StoreWatch.Word]
     /// Since when the store answers, which a new owner needs.
     let informed: Moment
 
@@ -62,12 +64,19 @@ struct OwnersWord {
         guard let condition = conditions.all[fault.series], !condition.isBehind, fault.provenEnd == nil,
             condition.row.metric.verdict.result == .anomaly, let since = condition.breachedSince
         else { return false }
-        return since == fault.otherSince ?? fault.limitSince && fault.start <= condition.row.metric.time
+        return fault.limitSince != nil && since <= fault.start && fault.start <= condition.row.metric.time
     }
+
+    /// A record from part of an upload takes its own first reading for the start of the breach.
+    func confirmsStart(of fault: AnomalyEpisode) -> Bool {
+        conditions.all[fault.series]?.breachedSince == fault.otherSince ?? fault.limitSince
+    }
+
+    private func lastWord(on series: Series) -> SeriesCondition? { conditions.all[series] ?? former[series]?.condition }
 
     /// Whether a past fault seems to reach into a distant active alarm. Only the rest of its upload can tell if it does.
     func awaitsRest(of fault: AnomalyEpisode, in book: AlarmBook) -> Bool {
-        guard let condition = conditions.all[fault.series], !condition.isBehind, fault.provenEnd == nil,
+        guard let condition = lastWord(on: fault.series), !condition.isBehind, fault.provenEnd == nil,
             condition.breachedSince ?? .distantFuture <= fault.end ?? .distantFuture
         else { return false }
         return book.lines[AlertLine(fault)].contains {
@@ -80,7 +89,7 @@ struct OwnersWord {
     /// Whether a fault seems to end with a value of the present breach, whose verdict is good because its `for` still ran.
     func hasFalseEnd(_ fault: AnomalyEpisode) -> Bool {
         guard let end = fault.end, fault.provenEnd == nil, fault.isWatchedFault,
-            let condition = conditions.all[fault.series], !condition.isBehind,
+            let condition = lastWord(on: fault.series), !condition.isBehind,
             let since = condition.breachedSince, case let row = condition.row.metric, since <= end, end <= row.time
         else { return false }
         return fault.finding.isBroken(by: row.value) == true

@@ -15,7 +15,7 @@ struct StoreIntake {
         // The records after an end that was too early are no return of its alarm.
         FaultRecords.correctEnds(by: look, &book, &step)
         for fault in (look.faults + look.episodes).filter(word.isOfPresentBreach).sorted(by: { $1.isBefore($0) }) {
-            FaultRecords.extendActive(backTo: fault, &book, &step)
+            FaultRecords.extendActive(backTo: fault, isDated: word.confirmsStart(of: fault), &book, &step)
         }
         guard look.request.isFull else { return takeFaults(&book, &step) }
         // Do this first, so that incident members are not mistaken for separate episodes.

@@ -4,6 +4,13 @@ import Telemetry
 
 /// Decides when to poll the store, and for what.
 struct StoreWatch: Hashable, Sendable {
+    struct Word: Hashable, Sendable {
+        let condition: SeriesCondition
+        let at: Moment
+    }
+
+    /// What owners have lately said of the series with untaken records. It bridges a change of owner.
+    private(set) var lastWords: [Series: Word] = [:]
     /// Whether a poll has succeeded or failed since this node became the sender. Nothing is reported before that.
     var hasPolled = false
     /// Whether a full poll has succeeded since this node became the sender.
@@ -54,8 +61,15 @@ struct StoreWatch: Hashable, Sendable {
         mutesAt = step.moment.advanced(byMicroseconds: limits.mutesEvery)
     }
 
-    mutating func noteAnswer(isFull: Bool, _ context: AlarmContext, _ step: Step) {
-        let limits = context.limits
+    mutating func note(_ look: AlertPoll, _ context: AlarmContext, _ step: Step) {
+        let (limits, isFull) = (context.limits, look.request.isFull)
+        let former = exchange(&lastWords, with: [:]).filter {
+            step.moment.microseconds(since: $1.at) < limits.standsFor
+        }
+        for series in look.faults.map(\.series) {
+            lastWords[series] =
+                look.conditions.all[series].map { Word(condition: $0, at: step.moment) } ?? former[series]
+        }
         (isLooking, mutesAt) = (false, step.moment.advanced(byMicroseconds: limits.mutesEvery))
         guard isFull else { return }
         // Poll again soon after the first poll or an outage: readings scored around then may be in neither the poll nor

@@ -81,7 +81,7 @@ import Testing
     @Test(arguments: [1_200_202, 1_200_469, 1_201_415])
     func aRecordSpeaksOnlyOfItsOwnBreach(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
 
-    @Test(arguments: 1...60 as ClosedRange<UInt64>)
+    @Test(arguments: [UInt64](1...60) + [307, 387])
     func aBacklogJoinsTheIncidentThatItHasBegun(seed: UInt64) { #expect(GatewayWorld(seed: seed).findings == []) }
 
     /// A backlog meets planned work, a night, a seen alarm, a swing or a feed that lags.
