@@ -224,7 +224,8 @@ package struct AlertCore: Hashable, Sendable {
         let rows = look.conditions.all.values.map(\.row).filter { !messenger.hasHeard($0.series, since: watch.askedAt) }
         note(rows, now: step.moment)
         let word = OwnersWord(
-            conditions: look.conditions, former: watch.lastWords, informed: watch.answersSince ?? step.moment)
+            conditions: look.conditions, former: watch.lastWords.filter { step.moment < $1.until },
+            informed: watch.answersSince ?? step.moment)
         let ended = FaultRecords.endingAtSwings(look, book.lines, at: step.time)
         StoreIntake(look: ended, watch: watch, word: word).take(&book, &step)
         guard look.request.isFull else { return }

@@ -74,8 +74,15 @@ struct OwnersWord {
 
     private func lastWord(on series: Series) -> SeriesCondition? { conditions.all[series] ?? former[series]?.condition }
 
-    /// Whether a past fault seems to reach into a distant active alarm. Only the rest of its upload can tell if it does.
-    func awaitsRest(of fault: AnomalyEpisode, in book: AlarmBook) -> Bool {
+    /// Whether a past fault seems to reach into a distant active alarm. Only the rest of its upload can tell if it does,
+    /// and only its owner whether it has ended.
+    func awaitsRest(of fault: AnomalyEpisode, in book: AlarmBook, at now: Instant) -> Bool {
+        if lastWord(on: fault.series) == nil, former[fault.series] != nil, !conditions.isWhole,
+            let since = fault.limitSince
+        {
+            return fault.end != nil && fault.provenEnd == nil
+                && now.microseconds(since: since) > ReadingBatch.historyAge
+        }
         guard let condition = lastWord(on: fault.series), !condition.isBehind, fault.provenEnd == nil,
             condition.breachedSince ?? .distantFuture <= fault.end ?? .distantFuture
         else { return false }

@@ -23,8 +23,15 @@ struct StoreIntake {
             follow(id, episodes, &book, &step)
         }
         let cut = look.cut(book.limits.cutMargin)
+        let older = Dictionary(grouping: look.faults.filter { $0.limitSince != nil && $0.start < cut }, by: \.series)
         for var episode in look.episodes.sorted(by: { $0.isBefore($1) })
         where episode.start < look.request.to || episode.end == nil {
+            // The window shows only the last part of a long upload, whose first records must begin the alarm.
+            if episode.end != nil, older[episode.series]?.contains(where: episode.overlaps) == true,
+                book.lines[AlertLine(episode)].isEmpty
+            {
+                continue
+            }
             // While a fault stands, only a new record moves its `limitSince`. A clock that went back meets old ones.
             if let since = episode.limitSince,
                 book.lines[AlertLine(episode)].contains(where: { $0.stood(before: since) })
@@ -141,7 +148,7 @@ struct StoreIntake {
                 step.changes.append(.taken(fault))
                 continue
             }
-            if word.awaitsRest(of: fault, in: book) {
+            if word.awaitsRest(of: fault, in: book, at: step.time) {
                 book.editIncidents { _, lines, _ in lines.withdraw(heldFor: fault) }
                 // Waiting records must not crowd others out of a poll. The owner records a fault again when it finds its end.
                 if look.faults.count >= AlertPoll.Request.faultsMax { step.changes.append(.taken(fault)) }

@@ -5,8 +5,9 @@ import Telemetry
 /// Decides when to poll the store, and for what.
 struct StoreWatch: Hashable, Sendable {
     struct Word: Hashable, Sendable {
-        let condition: SeriesCondition
-        let at: Moment
+        /// Nil if no owner has answered yet.
+        let condition: SeriesCondition?
+        let until: Moment
     }
 
     /// What owners have lately said of the series with untaken records. It bridges a change of owner.
@@ -63,12 +64,10 @@ struct StoreWatch: Hashable, Sendable {
 
     mutating func note(_ look: AlertPoll, _ context: AlarmContext, _ step: Step) {
         let (limits, isFull) = (context.limits, look.request.isFull)
-        let former = exchange(&lastWords, with: [:]).filter {
-            step.moment.microseconds(since: $1.at) < limits.standsFor
-        }
+        let (former, until) = (exchange(&lastWords, with: [:]), step.moment.advanced(byMicroseconds: limits.standsFor))
         for series in look.faults.map(\.series) {
-            lastWords[series] =
-                look.conditions.all[series].map { Word(condition: $0, at: step.moment) } ?? former[series]
+            let new = Word(condition: look.conditions.all[series], until: until)
+            lastWords[series] = new.condition == nil ? former[series] ?? new : new
         }
         (isLooking, mutesAt) = (false, step.moment.advanced(byMicroseconds: limits.mutesEvery))
         guard isFull else { return }
