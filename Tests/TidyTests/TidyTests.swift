@@ -93,7 +93,7 @@ import Testing
             "IngestCore": 1_397,
             "MembershipCore": 820,
             "Scoring": 1_010,
-            "SeriesState": 909,
+            "SeriesState": 895,
             "SlotCore": 907,
             "World": 1_512,
         ])

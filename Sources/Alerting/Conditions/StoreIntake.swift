@@ -109,7 +109,12 @@ struct StoreIntake {
         } else {
             book.hear(episode, source, &step)
         }
+        takeLimitSince(of: episode, &book, &step)
+    }
+
+    private func takeLimitSince(of episode: AnomalyEpisode, _ book: inout AlarmBook, _ step: inout Step) {
         guard let since = episode.limitSince else { return }
+        let line = AlertLine(episode)
         for (index, var entry) in book.lines[line].enumerated()
         where entry.episode.limitSince ?? .distantPast < since && entry.isSame(episode) {
             if since.microseconds(since: step.time) > Alert.aheadMax, entry.episode.limitSince ?? since <= step.time {

@@ -18,7 +18,7 @@ package struct Baseline: Sendable {
 
     /// - Parameter state: `LatestRow.state`. Nothing is usual for a state in an unknown format.
     package init(state: [UInt8], clock: LocalClock) {
-        self.init(SeriesState.decoded(state).detector ?? DetectorState(), clock: clock)
+        self.init(SavedState.decoded(state).detector ?? DetectorState(), clock: clock)
     }
 
     /// The spans of the current set-point in time order, then one for each other set-point.

@@ -124,7 +124,8 @@ extension SeriesState {
     }
 
     /// Checks a reading that is older than the newest. History counts only if it fills a recent gap of a live series.
-    /// - Returns: What replaces the learned verdict. It names a limit if the reading needs a `LimitReplay`, so that its commit notes it.
+    /// - Returns: What replaces the learned verdict. It names a limit if the reading needs a `LimitReplay`, so that
+    ///   its commit notes it.
     mutating func check(
         late reading: Arrival, _ learned: Verdict, of series: Series, _ index: LimitIndex, _ watched: inout Watched,
         _ now: Moment

@@ -48,19 +48,19 @@ package struct SeriesState: Hashable, Sendable {
         verdict = row.verdict
         lastHeard = row.lastHeard
         // A state in an unknown format is reset.
-        take(Self.decoded(row.state), usualInterval: row.usualInterval)
+        take(SavedState.decoded(row.state), usualInterval: row.usualInterval)
     }
 
     /// Creates a state received from another owner.
     init(
-        time: Instant?, value: Double, verdict: Verdict, lastHeard: Instant, learned: Decoded, usualInterval: Int64,
+        time: Instant?, value: Double, verdict: Verdict, lastHeard: Instant, learned: SavedState, usualInterval: Int64,
         isHeard: Bool
     ) {
         (self.time, self.value, self.verdict, self.lastHeard, self.isHeard) = (time, value, verdict, lastHeard, isHeard)
         take(learned, usualInterval: usualInterval)
     }
 
-    private mutating func take(_ known: Decoded, usualInterval: Int64) {
+    private mutating func take(_ known: SavedState, usualInterval: Int64) {
         rhythm = known.rhythm ?? Rhythm(usualInterval: usualInterval)
         detector = known.detector ?? DetectorState()
         (limits, panel, states, trend, context) = (known.limits, known.panel, known.states, known.trend, known.context)

@@ -29,9 +29,7 @@ extension SlotCore {
             // A due timer has the whole slot checked, which must not happen for each of its series.
             let due = open.series[name]?.limits == breaches ? nil : now
             faults.take(SeriesState.Watched(faults: found ?? [], due: due))
-            if isCut || open.series[name]?.recheckAfter ?? after < after {
-                faults.news.quiet[name] = open.series[name]?.recheckAfter
-            }
+            if let next = open.series[name]?.recheckAfter, isCut || next < after { faults.news.quiet[name] = next }
         }
         guard let old = open.series[name], now.microseconds(since: old.heardAt) >= SeriesState.backlogGrace,
             case let missed = MissedReadings(of: old, at: wall), after <= missed.searchAfter

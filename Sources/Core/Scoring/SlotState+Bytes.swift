@@ -149,7 +149,7 @@ extension SlotState {
         guard isHeard <= 1 else { throw .invalid(what: "flag") }
         let usualInterval = Int64(clamping: try reader.readVarint())
         let count = try reader.readCount(of: "bytes of a detector", max: Self.detectorBytesMax)
-        let known = SeriesState.decoded(Array(try reader.readBytes(count: count)))
+        let known = SavedState.decoded(Array(try reader.readBytes(count: count)))
         guard known.detector != nil else {
             awaitsRows = true
             return

@@ -57,7 +57,7 @@ package struct ScoredBatch: Hashable, Sendable {
             readings.receivedAt.microseconds(since: readings.times[index]) <= ReadingBatch.bufferedAgeMax
         else { return false }
         return verdicts.results[index] == .anomaly
-            || AlarmLimit.priority(of: verdicts.models[Int(verdicts.modelIndices[index])]) != nil
+            || verdicts[index].priority != nil
     }
 }
 
