@@ -67,7 +67,8 @@ import Testing
         #expect(value == shown && spansCount == 0)
     }
 
-    @Test(arguments: [(200, 7.0, 200), (300, 1, 300), (90_000, 1, 200)])
+    /// The search for the start of a breach reads the hour before it too.
+    @Test(arguments: [(200, 7.0, 200), (300, 1, 3_900), (90_000, 1, 200)])
     func anOvertakenBreachOfTheLastDayIsLookedAt(ago: Int64, shown: Double, searchedAgo: Int64) async {
         put(7, ago: ago)
         await DeriverTests.scoring(on: store).whenLocal { owner in
