@@ -53,7 +53,7 @@ enum FaultRecords {
         }) {
             let line = book.lines[AlertLine(fault)]
             for (index, var entry) in line.enumerated()
-            where new.contains(fault.id) || fault.end ?? .epoch < entry.episode.end ?? .epoch {
+            where new.contains(fault.id) || fault.provenEnd ?? .epoch < entry.episode.end ?? .epoch {
                 guard entry.correct(by: fault, among: line) else {
                     book.mark(at: index, in: AlertLine(fault)) { $0 = entry }
                     continue
