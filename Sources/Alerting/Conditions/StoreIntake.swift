@@ -155,8 +155,10 @@ struct StoreIntake {
             }
             if word.awaitsRest(of: fault, in: book, at: step.time) {
                 book.editIncidents { _, lines, _ in lines.withdraw(heldFor: fault) }
-                // Waiting records must not crowd others out of a poll. The owner records a fault again when it finds its end.
-                if look.faults.count >= AlertPoll.Request.faultsMax { step.changes.append(.taken(fault)) }
+                // Records that wait under an active alarm must not crowd others out of a poll. The owner repeats them with their end.
+                if look.faults.count >= AlertPoll.Request.faultsMax, word.conditions.all[fault.series] != nil {
+                    step.changes.append(.taken(fault))
+                }
                 continue
             }
             FaultRecords.beginIfCovered(fault, &book, &step)

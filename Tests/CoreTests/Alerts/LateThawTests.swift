@@ -154,6 +154,22 @@ struct LateThawTests {
         #expect(Alarm.listed(rows, []).map { $0.state(at: site.sender.time) } == [.unseen])
     }
 
+    @Test mutating func aFullPollDropsNoThawThatWaitsForItsOwner() {
+        var fault = thaw(of: "d", until: -400, isProven: false)
+        fault.limitSince = AlertBench.episode("d", -7_200, nil).start
+        for _ in 0..<20 where site.alarm == nil {
+            #expect(site.sender.records.allSatisfy { $0.1.taken.isEmpty })
+            site.store()
+            site.sender.wait(5)
+            site.sender.answerLook {
+                ($0.faults, $0.conditions.isWhole) = (
+                    Array(repeating: fault, count: AlertPoll.Request.faultsMax), false
+                )
+            }
+        }
+        #expect(site.alarm?.id == fault.id)
+    }
+
     @Test mutating func aRecordThatWasTakenStillShortensAnAlarm() {
         let proven = thaw(of: "d", until: -400, isProven: true)
         for episodes in [[proven.with(end: site.sender.time)], [proven], []] {
