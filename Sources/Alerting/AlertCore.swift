@@ -223,9 +223,7 @@ package struct AlertCore: Hashable, Sendable {
         // The live feed may have brought a newer reading while the poll was on its way.
         let rows = look.conditions.all.values.map(\.row).filter { !messenger.hasHeard($0.series, since: watch.askedAt) }
         note(rows, now: step.moment)
-        let word = OwnersWord(
-            conditions: look.conditions, former: watch.lastWords.filter { step.moment < $1.until },
-            informed: watch.answersSince ?? step.moment)
+        let word = OwnersWord(look.conditions, watch, limits, at: step.moment)
         let ended = FaultRecords.endingAtSwings(look, book.lines, at: step.time)
         StoreIntake(look: ended, watch: watch, word: word).take(&book, &step)
         guard look.request.isFull else { return }

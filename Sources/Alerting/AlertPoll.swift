@@ -23,6 +23,8 @@ package struct AlertPoll: Hashable, Sendable {
         package var doubted: [AlertID] = []
         /// A new sender also asks for the older alerts of which a receiver lacks the end, and for undated messages.
         package var isFirst = false
+        /// How many of the new faults to leave out. They take turns, so those that wait keep no other from its alarm.
+        package var faultsSkipped = 0
 
         package init(
             isFull: Bool, from: Instant, to: Instant, alertsFrom: Instant, followed: [Followed],

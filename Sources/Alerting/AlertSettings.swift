@@ -121,6 +121,8 @@ package struct AlertLimits: Hashable, Sendable {
     package var feedLagMax: Int64 = 5_000_000
     /// How long the end of a late fault waits for its owner to check the stored readings. That takes three rounds.
     package var proofAwaitedFor = 4 * SlotCore.roundEvery
+    /// How long a record waits for the readings between it and an active alarm. Its last value then counts as held.
+    package var uploadAwaitedFor: Int64 = 1_800_000_000
     /// The share of active devices whose joint silence has high priority.
     package var urgentSilenceShare = 0.3
 

@@ -41,11 +41,13 @@ extension SQLStore {
         }
     }
 
-    package func newFaults(limit: Int) async throws(StoreError) -> [AnomalyEpisode] {
+    package func newFaults(limit: Int, skipping count: Int) async throws(StoreError) -> [AnomalyEpisode] {
         try await read("reading new faults") { connection in
             // Planning the search for ends takes long on a table with many chunks, and there is seldom a new fault.
             guard try connection.int64("SELECT taken FROM faults WHERE taken = 0 LIMIT 1") != nil else { return [] }
-            let new = try self.faults(where: "taken = 0 ORDER BY score DESC LIMIT $1", [.limit(limit)], connection)
+            let new = try self.faults(
+                where: "taken = 0 ORDER BY score DESC, id LIMIT $1 OFFSET $2", [.limit(limit), .int64(Int64(count))],
+                connection)
             return FaultTable.endingRetracted(new).sorted { ($1.score, $0.id) < ($0.score, $1.id) }
         }
     }

@@ -135,8 +135,9 @@ extension MemoryStore {
         }
     }
 
-    func newFaults(limit: Int) async throws(StoreError) -> [AnomalyEpisode] {
-        try withEnds(keep { $0.faults.values.filter { !$0.isTaken }.map(\.fault) })
+    func newFaults(limit: Int, skipping count: Int) async throws(StoreError) -> [AnomalyEpisode] {
+        let new = try keep { $0.faults.values.filter { !$0.isTaken }.map(\.fault) }
+        return withEnds(Array(new.sorted { ($1.score, $0.id) < ($0.score, $1.id) }.dropFirst(count).prefix(limit)))
     }
 
     private func withEnds(_ faults: [AnomalyEpisode]) -> [AnomalyEpisode] {

@@ -199,7 +199,8 @@ extension AlertEntry {
         let since = fault.model == episode.model ? fault.limitSince : episode.limitSince
         provenEnd = end
         guard end != old || since != episode.limitSince else { return false }
-        (episode.end, episode.limitSince, alert.corrections) = (end, since, min(alert.corrections, .max - 1) + 1)
+        episode.end = end
+        correct(limitSince: since)
         return true
     }
 

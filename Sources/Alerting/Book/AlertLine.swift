@@ -164,6 +164,11 @@ struct AlertEntry: Hashable, Sendable {
     /// The time at which to end the alarm, which must be later than its last start.
     func end(notBefore time: Instant) -> Instant { max(time, alert.through.advanced(byMicroseconds: 1)) }
 
+    /// Lets the entry's end, `limitSince` and `times` win over any other version of its row.
+    mutating func correct(limitSince since: Instant?) {
+        (episode.limitSince, alert.corrections) = (since, min(alert.corrections, .max - 1) + 1)
+    }
+
     /// The alert to store, with the given fate.
     func written(_ fate: Alert.Fate) -> Alert {
         var alert = alert

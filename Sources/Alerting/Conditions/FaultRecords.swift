@@ -65,13 +65,17 @@ enum FaultRecords {
     }
 
     /// Gives an active alarm the earlier part of its breach, which has come late.
-    static func extendActive(backTo fault: AnomalyEpisode, isDated: Bool, _ book: inout AlarmBook, _ step: inout Step) {
+    static func extendActive(
+        backTo fault: AnomalyEpisode, by word: OwnersWord, _ book: inout AlarmBook, _ step: inout Step
+    ) {
+        let isDated = word.confirmsStart(of: fault)
         for (index, var entry) in book.lines[AlertLine(fault)].enumerated()
         where !entry.isOver && entry.fate != .held && !entry.episode.isOnOtherSide(of: fault) {
             let old = entry.episode
             guard let known = old.limitSince, let since = isDated ? fault.limitSince : known,
                 since != known || fault.start < entry.alert.through,
                 old.start.microseconds(since: fault.start) < book.limits.sameWithin
+                    || word.overdue.contains(fault.series)
             else { continue }
             entry.episode = old.with(
                 start: min(old.start, fault.start), peakOf: fault.score > old.score ? fault : nil, end: nil)
@@ -80,8 +84,7 @@ enum FaultRecords {
             if fault.model == entry.episode.model, entry.alert.news?.start ?? .distantPast <= fault.start,
                 since < known || (since > known && entry.alert.corrections > 0)
             {
-                entry.episode.limitSince = since
-                entry.alert.corrections = min(entry.alert.corrections, .max - 1) + 1
+                entry.correct(limitSince: since)
             }
             if entry.episode != old { book.keep(entry, at: index, &step) }
         }

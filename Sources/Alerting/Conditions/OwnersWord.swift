@@ -6,11 +6,19 @@ import Telemetry
 /// Decides by the owners' conditions whether a limit is still broken or a silence lasts. The store tells only when it
 /// ended, because its order misleads after a step of the clock, and it has readings that nobody has judged.
 struct OwnersWord {
-    let conditions: SeriesConditions
+    private let conditions: SeriesConditions
     /// See `StoreWatch.lastWords`.
-    let former: [Series: StoreWatch.Word]
+    private let former: [Series: StoreWatch.Word]
     /// Since when the store answers, which a new owner needs.
-    let informed: Moment
+    private let informed: Moment
+    /// The series whose records have waited in vain for the rest of an upload.
+    let overdue: Set<Series>
+
+    init(_ conditions: SeriesConditions, _ watch: StoreWatch, _ limits: AlertLimits, at now: Moment) {
+        (self.conditions, informed) = (conditions, watch.answersSince ?? now)
+        former = watch.lastWords.filter { now < $1.until }
+        overdue = Set(former.filter { now.microseconds(since: $1.grewAt) >= limits.uploadAwaitedFor }.keys)
+    }
 
     /// Whether an alarm goes on although the store shows this end.
     func denies(_ end: Instant, of entry: AlertEntry, _ context: AlarmContext, _ step: Step) -> Bool {
@@ -77,6 +85,7 @@ struct OwnersWord {
     /// Whether a past fault seems to reach into a distant active alarm. Only the rest of its upload can tell if it does,
     /// and only its owner whether it has ended.
     func awaitsRest(of fault: AnomalyEpisode, in book: AlarmBook, at now: Instant) -> Bool {
+        guard !overdue.contains(fault.series) else { return false }
         if lastWord(on: fault.series) == nil, former[fault.series] != nil, !conditions.isWhole,
             let since = fault.limitSince
         {
@@ -104,15 +113,15 @@ struct OwnersWord {
 
     /// A late good value takes back the earlier start that other late readings have given an active breach.
     func partBreaches(_ book: inout AlarmBook, _ step: inout Step) {
-        for (series, condition) in conditions.all where !condition.isBehind {
+        for (series, condition) in conditions.all.filter({ !$1.isBehind && $1.breachedSince != nil }).sorted(by: {
+            $0.key < $1.key
+        }) {
             for (index, var entry) in book.lines[AlertLine(series, .anomaly)].enumerated()
             where !entry.isOver && entry.alert.corrections > 0 {
                 guard let since = condition.breachedSince, entry.episode.limitSince ?? since < since,
                     since <= entry.alert.through
                 else { continue }
-                (entry.episode.limitSince, entry.alert.corrections) = (
-                    since, min(entry.alert.corrections, .max - 1) + 1
-                )
+                entry.correct(limitSince: since)
                 book.keep(entry, at: index, &step)
             }
         }

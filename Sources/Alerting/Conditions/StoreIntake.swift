@@ -15,7 +15,7 @@ struct StoreIntake {
         // The records after an end that was too early are no return of its alarm.
         FaultRecords.correctEnds(by: look, &book, &step)
         for fault in (look.faults + look.episodes).filter(word.isOfPresentBreach).sorted(by: { $1.isBefore($0) }) {
-            FaultRecords.extendActive(backTo: fault, isDated: word.confirmsStart(of: fault), &book, &step)
+            FaultRecords.extendActive(backTo: fault, by: word, &book, &step)
         }
         guard look.request.isFull else { return takeFaults(&book, &step) }
         // Do this first, so that incident members are not mistaken for separate episodes.
@@ -63,7 +63,11 @@ struct StoreIntake {
         if word.hasFalseEnd(episode) {
             let met = book.lines[line].filter { $0.isSame(episode) }
             // The owner joins it to the present breach in its next round. Only a pause that holds that back must not hide it.
-            if met.isEmpty, !book.lines[line].contains(where: { !$0.isOver && $0.fate == .muted }) { return }
+            if met.isEmpty, !word.overdue.contains(episode.series),
+                !book.lines[line].contains(where: { !$0.isOver && $0.fate == .muted })
+            {
+                return
+            }
             if !met.isEmpty, met.allSatisfy({ !$0.isOver }) { episode.end = nil }
         }
         // Each part of an upload takes its own first reading for the start of the breach.
@@ -155,10 +159,6 @@ struct StoreIntake {
             }
             if word.awaitsRest(of: fault, in: book, at: step.time) {
                 book.editIncidents { _, lines, _ in lines.withdraw(heldFor: fault) }
-                // Records that wait under an active alarm must not crowd others out of a poll. The owner repeats them with their end.
-                if look.faults.count >= AlertPoll.Request.faultsMax, word.conditions.all[fault.series] != nil {
-                    step.changes.append(.taken(fault))
-                }
                 continue
             }
             FaultRecords.beginIfCovered(fault, &book, &step)

@@ -6,8 +6,12 @@ import Telemetry
 struct StoreWatch: Hashable, Sendable {
     struct Word: Hashable, Sendable {
         /// Nil if no owner has answered yet.
-        let condition: SeriesCondition?
-        let until: Moment
+        var condition: SeriesCondition?
+        var until: Moment
+        /// The series' untaken records, and when a poll last brought a further one.
+        var records: Set<AlertID> = []
+        var grewAt: Moment
+        var polledAt: Moment
     }
 
     /// What owners have lately said of the series with untaken records. It bridges a change of owner.
@@ -24,6 +28,7 @@ struct StoreWatch: Hashable, Sendable {
     private var lookAt = Moment(microseconds: .min)
     private var mutesAt = Moment(microseconds: .min)
     private var followFrom = 0
+    private var faultsFrom = 0
     /// The wall clock at `askedAt`. A clock that has leapt since leaves a gap, like an outage.
     private var askedTime = Instant.distantFuture
 
@@ -51,6 +56,7 @@ struct StoreWatch: Hashable, Sendable {
         var request = AlertPoll.Request(
             isFull: isFull, from: from, to: to, alertsFrom: alertsFrom,
             followed: isFull ? followed(outside: from..<max(from, to), book) : [], known: Set(book.incidents.all.keys))
+        request.faultsSkipped = faultsFrom
         if isFull { (request.unsettled, request.isFirst) = (conversations.unsettled, !hasRestored) }
         if isFull, !book.lines.held.isEmpty { request.doubt(among: book.lines.all, atMost: book.limits.followedMax) }
         step.effects.append(.look(request))
@@ -64,11 +70,7 @@ struct StoreWatch: Hashable, Sendable {
 
     mutating func note(_ look: AlertPoll, _ context: AlarmContext, _ step: Step) {
         let (limits, isFull) = (context.limits, look.request.isFull)
-        let (former, until) = (exchange(&lastWords, with: [:]), step.moment.advanced(byMicroseconds: limits.standsFor))
-        for series in look.faults.map(\.series) {
-            let new = Word(condition: look.conditions.all[series], until: until)
-            lastWords[series] = new.condition == nil ? former[series] ?? new : new
-        }
+        noteWords(of: look, limits, at: step.moment)
         (isLooking, mutesAt) = (false, step.moment.advanced(byMicroseconds: limits.mutesEvery))
         guard isFull else { return }
         // Poll again soon after the first poll or an outage: readings scored around then may be in neither the poll nor
@@ -77,6 +79,23 @@ struct StoreWatch: Hashable, Sendable {
         lookAt = step.moment.advanced(byMicroseconds: answersSince == nil ? limits.lookAgain : usual)
         hasRestored = true
         answersSince = answersSince ?? step.moment
+    }
+
+    private mutating func noteWords(of look: AlertPoll, _ limits: AlertLimits, at now: Moment) {
+        let (skipped, until) = (look.request.faultsSkipped, now.advanced(byMicroseconds: limits.standsFor))
+        faultsFrom = look.faults.count < AlertPoll.Request.faultsMax ? 0 : skipped + look.faults.count
+        let isPage = skipped > 0 || faultsFrom > 0
+        let former = lastWords
+        lastWords = former.filter { isPage && now.microseconds(since: $1.polledAt) < limits.uploadAwaitedFor }
+        for (series, faults) in Dictionary(grouping: look.faults, by: \.series) {
+            var word = former[series] ?? Word(until: until, grewAt: now, polledAt: now)
+            if let condition = look.conditions.all[series] { (word.condition, word.until) = (condition, until) }
+            for fault in faults where word.records.count < AlertPoll.Request.faultsMax {
+                if word.records.insert(fault.id).inserted { word.grewAt = now }
+            }
+            word.polledAt = now
+            lastWords[series] = word
+        }
     }
 
     /// The open alerts to query individually. Rotates through them if there are too many.

@@ -18,7 +18,7 @@ extension AlertPoll {
     ) async throws(StoreError) {
         mutes = plant.mutes(upTo: now)
         let rows = Request.rowsMax
-        faults = try await reader.store?.newFaults(limit: Request.faultsMax) ?? []
+        faults = try await reader.store?.newFaults(limit: Request.faultsMax, skipping: request.faultsSkipped) ?? []
         if request.isFull {
             alerts = try await reader.alerts(endedSince: request.alertsFrom, limit: rows)
             if request.isFirst, !targets.isEmpty, let store = reader.store {

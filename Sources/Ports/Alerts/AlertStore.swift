@@ -80,7 +80,7 @@ package protocol FaultStore: Sendable {
         -> [Alert]
 
     /// Up to `limit` faults that no alarm has taken yet, highest score first.
-    func newFaults(limit: Int) async throws(StoreError) -> [AnomalyEpisode]
+    func newFaults(limit: Int, skipping count: Int) async throws(StoreError) -> [AnomalyEpisode]
 
     /// Records that alarms have taken these faults. Each call also deletes a batch of expired ones.
     func markTaken(_ faults: [AnomalyEpisode], at time: Instant) async throws(StoreError)

@@ -170,6 +170,22 @@ struct LateThawTests {
         #expect(site.alarm?.id == fault.id)
     }
 
+    @Test mutating func recordsThatWaitKeepNoOtherFromItsAlarm() {
+        var waiting = thaw(of: "d", until: -400, isProven: false)
+        waiting.limitSince = AlertBench.episode("d", -7_200, nil).start
+        let other = thaw(of: "e", until: -400, isProven: true)
+        let all = Array(repeating: waiting, count: AlertPoll.Request.faultsMax) + [other]
+        for _ in 0..<4 {
+            site.sender.wait(5)
+            site.sender.answerLook {
+                $0.faults = Array(all.dropFirst($0.request.faultsSkipped).prefix(AlertPoll.Request.faultsMax))
+                $0.conditions.isWhole = false
+            }
+            site.store()
+        }
+        #expect(site.alarm?.id == other.id)
+    }
+
     @Test mutating func aRecordThatWasTakenStillShortensAnAlarm() {
         let proven = thaw(of: "d", until: -400, isProven: true)
         for episodes in [[proven.with(end: site.sender.time)], [proven], []] {

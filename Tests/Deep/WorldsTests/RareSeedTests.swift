@@ -84,6 +84,11 @@ import Testing
     @Test(arguments: [UInt64](1...60) + [307, 387])
     func aBacklogJoinsTheIncidentThatItHasBegun(seed: UInt64) { #expect(GatewayWorld(seed: seed).findings == []) }
 
+    @Test(arguments: UInt64(1)...12)
+    func aBacklogWithAGapJoinsItsActiveAlarm(seed: UInt64) {
+        #expect(GatewayWorld(seed: seed, hasGap: true).findings == [])
+    }
+
     /// A backlog meets planned work, a night, a seen alarm, a swing or a feed that lags.
     @Test(arguments: [1_030_525, 1_043_603, 1_044_821, 1_048_788, 1_050_152, 1_052_815, 1_052_847])
     func aLateFaultReachesEveryReceiver(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }

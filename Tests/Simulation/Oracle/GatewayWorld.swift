@@ -4,12 +4,14 @@ import Telemetry
 
 /// A gateway is back after two hours in which its freezers have thawed. It sends their present values, and then its backlog.
 package struct GatewayWorld {
-    private static let (interval, thawedAt, mendedAt, worst) = (60, -7_200, 1_800, 30.0)
+    private static let (interval, thawedAt, worst) = (60, -7_200, 30.0)
 
     package private(set) var findings: [String] = []
     package let story: [String]
 
-    package init(seed: UInt64, isTelling: Bool = false) {
+    /// - Parameter hasGap: The backlog lacks its last hour, and nobody mends the freezers.
+    package init(seed: UInt64, hasGap: Bool = false, isTelling: Bool = false) {
+        let (mendedAt, lost) = hasGap ? (OracleWorld.end, Self.thawedAt / 2 + 1..<0) : (1_800, 0..<0)
         var random = SeededGenerator(seed: seed)
         let (patience, uploadAt, count) = (
             random.pick([0, 10, 300]), random.pick([0, 6, 30, 400]), random.pick([1, 6])
@@ -20,12 +22,12 @@ package struct GatewayWorld {
                 at in
                 let value =
                     at == Self.thawedAt / 2
-                    ? Self.worst - Double(number) : (Self.thawedAt..<Self.mendedAt).contains(at) ? 9 : OraclePlant.usual
+                    ? Self.worst - Double(number) : (Self.thawedAt..<mendedAt).contains(at) ? 9 : OraclePlant.usual
                 return OraclePlant.Sample(at: at, value: value, arrival: at < 0 ? uploadAt + OracleWorld.step : at)
             }
             return OraclePlant.Probe(
                 series: Series(device: DeviceID(unchecked: "f\(number)"), metric: metric), interval: Self.interval,
-                route: .logger, samples: samples.sorted { $0.arrival < $1.arrival })
+                route: .logger, samples: samples.filter { !lost.contains($0.at) }.sorted { $0.arrival < $1.arrival })
         }
         probes[0].limits = [
             AlarmLimit(
@@ -41,15 +43,15 @@ package struct GatewayWorld {
         let listed = Alarm.listed(Array(world.store.alarms.values), []).map(\.alert)
         let time = world.weather.trueTime
         let heard = world.receivers[0].log
-        if heard.contains(where: { $0.isRecovery && $0.at < Self.mendedAt }) {
+        if heard.contains(where: { $0.isRecovery && $0.at < mendedAt }) {
             findings.append("a lasting thaw has recovered")
         }
-        if heard.last?.isRecovery != true { findings.append("the end is not told") }
+        if heard.last?.isRecovery != !hasGap { findings.append("wrong last word") }
         if listed.map(\.devices) != [count] { findings.append("wrong alarms: \(listed.map(\.id))") }
         for alert in listed {
             let (episode, due) = (alert.episode, time(Self.thawedAt + patience + Self.interval))
             let isTrue =
-                episode.limitSince == time(Self.thawedAt) && episode.end == time(Self.mendedAt)
+                episode.limitSince == time(Self.thawedAt) && episode.end == (hasGap ? nil : time(mendedAt))
                 && episode.value == Self.worst
                 && episode.start <= due && alert.members.values.allSatisfy { $0.start <= due && $0.end == episode.end }
             if !isTrue { findings.append("wrong record: \(world.words(episode))") }

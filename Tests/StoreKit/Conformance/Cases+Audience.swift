@@ -91,7 +91,7 @@ extension ConformanceCase {
         faults[1].ending = .deleted
         try await store.note(faults: faults)
         let end = Make.time(20).advanced(byMicroseconds: 1)
-        #expect(try await store.newFaults(limit: 10).map(\.end) == [end, nil, nil])
+        #expect(try await store.newFaults(limit: 10, skipping: 0).map(\.end) == [end, nil, nil])
         #expect(
             try await store.faults(AnomalyQuery(from: .epoch, to: .distantFuture, limit: 10)).map(\.end) == [
                 nil, nil, end,
@@ -104,23 +104,24 @@ extension ConformanceCase {
         let silence = fault("t", .silence, score: 0.4)
         let everything = AnomalyQuery(from: .epoch, to: .distantFuture, limit: 10)
         try await store.note(faults: [limit, silence])
-        #expect(try await store.newFaults(limit: 10) == [limit, silence])
+        #expect(try await store.newFaults(limit: 10, skipping: 0) == [limit, silence])
+        #expect(try await store.newFaults(limit: 10, skipping: 1) == [silence])
         let results: [ScoreResult] = [.normal, .anomaly, .unscored, .learning]
         try await store.append(
             (1...4).map { Make.reading(limit.series, Int64($0) * 10) }, verdicts: results.map { Make.verdict($0) })
         #expect(try await store.faults(everything).map(\.end) == [Make.time(40), Make.time(20)])
         try await store.markTaken([limit, silence], at: Make.time(50))
         try await store.note(faults: [limit])
-        #expect(try await store.newFaults(limit: 10) == [])
+        #expect(try await store.newFaults(limit: 10, skipping: 0) == [])
         try await store.note(faults: [fault("t", .anomaly, score: 0.9)])
         try await store.markTaken([limit], at: Make.time(50))
-        #expect(try await store.newFaults(limit: 10).map(\.score) == [0.9])
+        #expect(try await store.newFaults(limit: 10, skipping: 0).map(\.score) == [0.9])
         var proven = fault("t", .anomaly, score: 0.9)
         for (given, kept) in [(45, 45), (30, 30), (35, nil)] as [(Int64, Int64?)] {
             limit.provenEnd = Make.time(given)
             try await store.note(faults: [limit])
             try await store.markTaken([proven], at: Make.time(50))
-            let new = try await store.newFaults(limit: 10)
+            let new = try await store.newFaults(limit: 10, skipping: 0)
             #expect(new.first?.end == kept.map(Make.time))
             proven = new.first ?? proven
             try await store.markTaken(new, at: Make.time(50))
@@ -128,7 +129,7 @@ extension ConformanceCase {
         limit.limitSince = Make.time(-7)
         try await store.note(faults: [limit])
         try await store.markTaken([proven], at: Make.time(50))
-        #expect(try await store.newFaults(limit: 10).map(\.limitSince) == [limit.limitSince])
+        #expect(try await store.newFaults(limit: 10, skipping: 0).map(\.limitSince) == [limit.limitSince])
         _ = try await store.delete(limit.series.device, isKnown: true)
         #expect(try await store.faults(everything) == [])
     }

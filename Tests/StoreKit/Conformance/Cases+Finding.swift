@@ -30,7 +30,7 @@ extension ConformanceCase {
             try await store.note(faults: [one.episode])
         }
         #expect(try await store.alarms(AlarmQuery(limit: 9)).last?.alert.episode.finding == worse.episode.finding)
-        #expect(try await store.newFaults(limit: 9).map(\.finding) == [worse.episode.finding])
+        #expect(try await store.newFaults(limit: 9, skipping: 0).map(\.finding) == [worse.episode.finding])
     }
 
     private static func plain(
