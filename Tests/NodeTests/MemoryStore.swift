@@ -263,7 +263,7 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
             }
             for end in ended {
                 content.silences[end.series] = content.silences[end.series]?.map { one in
-                    guard one.start == end.start, one.end == nil else { return one }
+                    guard one.start == end.start, one.end ?? one.start == one.start else { return one }
                     return Silence(
                         series: one.series, start: one.start, noticed: one.noticed, end: end.end, value: one.value,
                         usualInterval: one.usualInterval, cause: one.cause)

@@ -54,6 +54,7 @@ struct StoreIntake {
     ) {
         guard episode.ending == nil, !word.awaits(episode) else { return }
         let line = AlertLine(episode)
+        if giveLength(toCancelled: episode, &book, &step) { return }
         if word.isBygone(episode, isUntaken: isUntaken, in: book) { return }
         // A new sender does not know how far the records of an alarm have reached.
         if !isUntaken, book.lines[line].contains(where: { $0.isFar(from: episode) && $0.episode.overlaps(episode) }) {
@@ -114,6 +115,17 @@ struct StoreIntake {
             book.hear(episode, source, &step)
         }
         takeLimitSince(of: episode, &book, &step)
+    }
+
+    /// See `CancelledSilences`.
+    private func giveLength(toCancelled silence: AnomalyEpisode, _ book: inout AlarmBook, _ step: inout Step) -> Bool {
+        guard silence.kind == .silence, let end = silence.end, silence.start < end else { return false }
+        let same = book.lines[AlertLine(silence)].enumerated().filter { $1.alert.through == silence.start }
+        guard case (let index, var entry)? = same.last, same.allSatisfy(\.element.isVoid) else { return false }
+        entry.episode.end = end
+        book.editIncidents { incidents, _, _ in incidents.correct(entry, from: silence.start) }
+        book.keep(entry, at: index, &step)
+        return true
     }
 
     private func takeLimitSince(of episode: AnomalyEpisode, _ book: inout AlarmBook, _ step: inout Step) {

@@ -91,6 +91,7 @@ extension SlotCore {
             var stranger = SeriesState()
             return stranger.judge(arrival, of: series, &models, now: now).verdict
         }
+        if !open.cancelled.isEmpty, let end = open.cancelled.end(by: reading) { ended.append(end) }
         let known = open.series.number(of: series)
         var judged = known.flatMap { open.series[at: $0]?.judgeIfSurelyHeard(arrival, of: series, &models, now: now) }
         if judged == nil {

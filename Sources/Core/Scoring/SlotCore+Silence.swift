@@ -165,6 +165,7 @@ extension SlotCore.Open {
 
     mutating func markSilent(_ device: DeviceID) {
         witnesses[device] = nil
+        cancelled.forget(device)
         for number in series.numbers(of: device) { series[at: number]?.isSilenceNoticed = true }
     }
 
@@ -197,6 +198,7 @@ extension SlotCore.Open {
             let longest = isAwaited ? SeriesState.noticedMin : heard.silentAfter ?? .max
             if counts, heard.isSilenceNoticed || pause > longest {
                 ended.append(SilenceEnd(series: heard.series, start: heard.time, end: max(reading.time, heard.time)))
+                cancelled.note(heard, endedBy: reading)
                 if heard.isSilenceNoticed { markBack(name.device, now) }
             }
             if counts || !heard.isSilenceNoticed, series.numbers(of: name.device).isLonger(than: Self.scannedMax) {

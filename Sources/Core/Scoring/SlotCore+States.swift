@@ -88,6 +88,7 @@ extension SlotCore {
         var seats = ContextSeats()
         /// For a device with many metrics that is not silent, a series that it sent lately.
         var witnesses: [DeviceID: Series] = [:]
+        var cancelled = CancelledSilences()
         /// Whether some devices wait for a panel because too many others are learning.
         var panelsWait = false
         /// When the store was last asked for the rows that the slot opened without; nil once they came.
@@ -258,6 +259,7 @@ extension SlotCore.Open {
     /// - Parameter isNews: Reset those series too, because their state was learned partly from deleted readings.
     mutating func forget(_ device: DeviceID, at time: Instant, isNews: Bool) {
         series = SeriesStates(series.filter { $0.key.device != device || $0.value.lastHeard > time })
+        cancelled.forget(device)
         if isNews {
             for number in series.numbers(of: device) { series[at: number]?.beginAnew() }
         }

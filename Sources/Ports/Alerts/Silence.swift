@@ -86,7 +86,7 @@ package struct SilenceEnd: Hashable, Sendable {
 
 /// Stores silences alongside the readings.
 package protocol SilenceStore: Sendable {
-    /// Records new silences and the ends of known ones, ignoring other ends. Idempotent.
+    /// Records new silences and the ends of known ones, ignoring other ends. A later end replaces one at the start. Idempotent.
     /// - Returns: the series in `silences` unknown to the store, because their readings are pending or were deleted.
     @discardableResult
     func note(_ silences: [Silence], ended: [SilenceEnd]) async throws(StoreError) -> [Series]

@@ -47,7 +47,8 @@ enum SQLiteSilences {
         INSERT INTO silences (series, start, noticed, value, usual_interval, cause) VALUES (?, ?, ?, ?, ?, ?)
         ON CONFLICT (series, start) DO UPDATE SET ended = NULL, noticed = excluded.noticed WHERE ended = start
         """
-    static let finish = "UPDATE silences SET ended = ? WHERE series = ? AND start = ? AND ended IS NULL"
+    static let finish =
+        "UPDATE silences SET ended = ? WHERE series = ? AND start = ? AND coalesce(ended, start) = start"
 
     static func forget(
         endedBefore time: Instant, _ connection: SQLiteConnection

@@ -186,6 +186,22 @@ struct LateThawTests {
         #expect(site.alarm?.id == other.id)
     }
 
+    @Test mutating func aSilenceThatAnOldReadingEndsGetsItsLength() {
+        let times = AlertBench.episode("d", -600, 0)
+        let silence = AnomalyEpisode(
+            id: .silence(of: times.series, from: times.start), kind: .silence, series: times.series, start: times.start,
+            peak: times.start,
+            end: nil, score: 0.5, value: 4, finding: .silence(since: times.start), model: .none)
+        for end in [nil, times.start, times.end, times.end] {
+            site.sender.answerLook()
+            site.sender.wait(31)
+            site.sender.answerLook { $0.episodes = [silence.with(end: end)] }
+            site.sender.wait(3)
+            site.store()
+        }
+        #expect(site.alarm?.id == silence.id && site.alarm?.alert.episode.end == times.end)
+    }
+
     @Test mutating func aRecordThatWasTakenStillShortensAnAlarm() {
         let proven = thaw(of: "d", until: -400, isProven: true)
         for episodes in [[proven.with(end: site.sender.time)], [proven], []] {

@@ -106,7 +106,7 @@ struct SilenceTests {
             SlotBench.ends(effects)
                 == [SilenceEnd(series: SlotBench.series, start: Self.instant(20), end: Self.instant(end))])
         let next = owner.hear(SlotBench.series, time: 102, at: 102)
-        #expect(SlotBench.ends(next).isEmpty)
+        #expect(SlotBench.ends(next).map(\.end) == (time == 101 ? [] : [Self.instant(101)]))
         let isSilent = owner.core.series?[SlotBench.series]?.isSilent(at: Self.instant(102))
         #expect(isSilent == false)
         let again = owner.listen(102...240)

@@ -64,7 +64,7 @@ struct OracleStore {
         }
         for end in ended.sorted(by: { $0.end < $1.end }) {
             for (index, old) in silences.enumerated()
-            where old.series == end.series && old.start == end.start && old.end == nil {
+            where old.series == end.series && old.start == end.start && old.end ?? old.start == old.start {
                 silences[index] = Silence(
                     series: old.series, start: old.start, noticed: old.noticed, end: end.end, value: old.value,
                     usualInterval: old.usualInterval, cause: old.cause)

@@ -45,6 +45,10 @@ extension ConformanceCase {
         try await store.note([silence(series, 40), silence(series, 60, 70)], ended: ends)
         #expect(try await all(store) == [silence(series, 60, 70), silence(series, 40, 45), over])
         try await store.note([], ended: [])
+        let late = [80, 80, 85].map { SilenceEnd(series: series, start: Make.time(80), end: Make.time($0)) }
+        try await store.note([silence(series, 80)], ended: [late[0]])
+        try await store.note([], ended: late)
+        #expect(try await all(store).first == silence(series, 80, 85))
     }
 
     private static func unknownSilences(_ store: any Store) async throws {

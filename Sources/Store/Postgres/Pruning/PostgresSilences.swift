@@ -16,7 +16,7 @@ enum PostgresSilences {
         let over = silences.compactMap { one in
             one.end.map { SilenceEnd(series: one.series, start: one.start, end: $0) }
         }
-        for end in (over + ended.filter { isStorable($0.series) }).sorted(by: { $0.end < $1.end })
+        for end in (over + ended.filter { isStorable($0.series) }).sorted(by: { $0.rank < $1.rank })
         where known.insert(SilenceEnd(series: end.series, start: end.start, end: .epoch)).inserted {
             ends.append(end)
         }
@@ -79,7 +79,8 @@ enum PostgresSilences {
             CROSS JOIN LATERAL (
                 SELECT * FROM silences WHERE series = given.series AND start = given.start
                 LIMIT 1 FOR NO KEY UPDATE) AS known
-            ON CONFLICT (series, start) DO UPDATE SET ended = excluded.ended WHERE silences.ended IS NULL
+            ON CONFLICT (series, start) DO UPDATE SET ended = excluded.ended
+            WHERE coalesce(silences.ended, silences.start) = silences.start
             """,
             NameDirectory.names(ends.map(\.series)) + [.times(ends.map(\.start)), .times(ends.map(\.end))])
     }
@@ -107,4 +108,9 @@ enum PostgresSilences {
                 SELECT ctid FROM silences WHERE ended < $1 ORDER BY ended LIMIT $2))
             """, [.time(time), .int64(PostgresLimits.retentionSilencesMax)])
     }
+}
+
+extension SilenceEnd {
+    /// An end at the start counts only if there is no other.
+    fileprivate var rank: Instant { end == start ? .distantFuture : end }
 }
