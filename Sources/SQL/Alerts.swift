@@ -74,6 +74,14 @@ package enum AlertTable {
             THEN excluded.corrections ELSE alerts.corrections END
         """
 
+    /// The assignment of an upsert that follows `Alert.joined`.
+    package static let times = """
+        times = CASE
+            WHEN alerts.through = excluded.through AND alerts.corrections > excluded.corrections THEN alerts.times
+            WHEN alerts.through = excluded.through AND alerts.corrections < excluded.corrections THEN excluded.times
+            WHEN excluded.times > alerts.times THEN excluded.times ELSE alerts.times END
+        """
+
     /// The assignment of an upsert that follows `Alert.limitSince(joining:)`.
     package static let limitSince = """
         limit_since = CASE

@@ -14,6 +14,8 @@ struct AlarmLines: Hashable, Sendable {
     private var reported: [AnomalyEpisode.Strand: Set<AlertLine>] = [:]
     /// Each line's latest records of ends without a recovery. They may come before those ends.
     private(set) var endings: [AlertLine: [AnomalyEpisode]] = [:]
+    /// Each line's breaches, by whether they are below a limit.
+    private var proven: [AlertLine: [Bool: ProvenBreaches]] = [:]
     private(set) var devices: [DeviceID: OfDevice] = [:]
     /// In the order in which they are due.
     private(set) var held: [HeldEpisode] = []
@@ -87,12 +89,26 @@ struct AlarmLines: Hashable, Sendable {
             if devices[device]?.all.isEmpty == true { devices[device] = nil }
         }
         endings = endings.filter { lines[$0.key] != nil }
+        proven = proven.filter { lines[$0.key] != nil }
     }
 
     mutating func note(ending turn: AnomalyEpisode, _ limits: AlertLimits) {
         let line = AlertLine(turn)
         guard endings[line] != nil || endings.count < limits.entriesMax else { return }
         endings[line] = (endings[line, default: []].filter { $0.id != turn.id } + [turn]).suffix(limits.endingsMax)
+    }
+
+    mutating func note(proven fault: AnomalyEpisode) {
+        proven[AlertLine(fault), default: [:]][fault.limitSide == .below, default: ProvenBreaches()].note(fault)
+    }
+
+    func times(of entry: AlertEntry) -> Int {
+        let line = AlertLine(entry.episode)
+        let rows = self[line].map(\.episode).filter { $0.limitSide == entry.episode.limitSide }
+        // Of rows that overlap, the list shows the greater count.
+        let start = rows.filter(entry.episode.overlaps).map(\.start).min() ?? entry.episode.start
+        let breaches = proven[line]?[entry.episode.limitSide == .below] ?? ProvenBreaches()
+        return breaches.times(of: entry, from: start, after: rows.compactMap(\.end).filter { $0 <= start }.max())
     }
 
     func explain(_ entry: inout AlertEntry) {

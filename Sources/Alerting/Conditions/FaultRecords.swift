@@ -64,6 +64,24 @@ enum FaultRecords {
         }
     }
 
+    /// While parts of an upload are missing, two breaches may seem to be one, and one to be several.
+    static func recount(by look: AlertPoll, _ book: inout AlarmBook, _ step: inout Step) {
+        book.editIncidents { _, lines, _ in
+            for fault in look.faults where fault.provenEnd != nil { lines.note(proven: fault) }
+        }
+        for line in Set(look.faults.map(AlertLine.init)).sorted()
+        where !book.lines[line].contains(where: { $0.fate == .held }) {
+            for (index, var entry) in book.lines[line].enumerated() where entry.alert.what == .limit {
+                let times = book.lines.times(of: entry)
+                guard times != entry.alert.times else { continue }
+                if times < entry.alert.times { entry.correct(limitSince: entry.episode.limitSince) }
+                entry.alert.times = times
+                book.mark(at: index, in: line) { $0 = entry }
+                step.store(entry)
+            }
+        }
+    }
+
     /// Gives an active alarm the earlier part of its breach, which has come late.
     static func extendActive(
         backTo fault: AnomalyEpisode, by word: OwnersWord, _ book: inout AlarmBook, _ step: inout Step

@@ -122,6 +122,7 @@ struct OwnersWord {
                     since <= entry.alert.through
                 else { continue }
                 entry.correct(limitSince: since)
+                entry.alert.times = book.lines.times(of: entry)
                 book.keep(entry, at: index, &step)
             }
         }

@@ -191,6 +191,7 @@ struct StoreIntake {
             if !alarms.isEmpty, isWritten { step.changes.append(.taken(fault)) }
         }
         FaultRecords.correctEnds(by: look, &book, &step)
+        FaultRecords.recount(by: look, &book, &step)
     }
 
     /// Ends the alarms that no reading will end: of deleted and retired devices, and of series that nobody watches.

@@ -67,8 +67,9 @@ final class NodeHome: PlantHome {
         await roles.scoring.whenLocal { [self] scoring in
             let plant = present.withLock { $0 }
             guard plant.isKnown else { return }
+            let hasOtherEnds = scoring.names.endedFormulas != plant.names.endedFormulas
             scoring.use(plant.names)
-            if scoring.models.limits != plant.limitIndex || devices?.isEmpty == false {
+            if scoring.models.limits != plant.limitIndex || devices?.isEmpty == false || hasOtherEnds {
                 scoring.use(plant.limitIndex, changedIn: slots)
             }
         }

@@ -62,7 +62,7 @@ package distributed actor Scoring {
     var feed = LiveFeed()
     var silences = SilenceLog()
     package var faults = FaultLog()
-    var names = NameCatalogue()
+    package internal(set) var names = NameCatalogue()
     package var deriving = Deriving()
     var lookout = Lookout()
     var families = PeerWatch(.family)

@@ -114,6 +114,11 @@ extension Alarm {
             (alarm.alert.through, twin.corrections) = (twin.through, alert.corrections)
         }
         alarm.alert = alarm.alert.joined(with: twin)
+        if alert.what == .limit, alert.episode.limitSince != twin.episode.limitSince,
+            alert.episode.end ?? .distantFuture <= twin.episode.start
+        {
+            alarm.alert.times = min(alert.times, .max / 2) + min(twin.times, .max / 2)
+        }
         for seen in [acknowledgement, other.acknowledgement].compactMap(\.self).sorted(by: { $0.at < $1.at }) {
             alarm.acknowledgement = seen
             if alarm.acknowledgement(at: seen.at) != nil { break }

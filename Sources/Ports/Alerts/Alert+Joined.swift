@@ -21,7 +21,7 @@ extension Alert {
         alert.through = max(through, other.through)
         alert.devices = max(devices, other.devices)
         if members != other.members { alert.members.merge(other.members) { $0.joined(with: $1) } }
-        alert.times = max(times, other.times)
+        alert.times = corrected(beside: other)?.times ?? max(times, other.times)
         alert.corrections = max(corrections, other.corrections)
         alert.priority = max(priority, other.priority)
         alert.deferred = [deferred, other.deferred].compactMap(\.self).max()
@@ -34,14 +34,15 @@ extension Alert {
     /// An incident has the earliest of its members'.
     package func limitSince(joining other: Alert) -> Instant? {
         if episode.kind == .fleet { return [episode.limitSince, other.episode.limitSince].compactMap(\.self).min() }
-        if through == other.through, corrections != other.corrections,
-            let corrected = (corrections > other.corrections ? self : other).episode.limitSince
-        {
-            return corrected
-        }
+        if let since = corrected(beside: other)?.episode.limitSince { return since }
         return [(self, other), (other, self)].compactMap { one, next in
             one.episode.limitSince.flatMap { one.through < next.through && $0 > next.through ? nil : $0 }
         }.max()
+    }
+
+    private func corrected(beside other: Alert) -> Alert? {
+        through != other.through || corrections == other.corrections
+            ? nil : corrections > other.corrections ? self : other
     }
 
     private func isAsBad(as other: Alert) -> Bool {

@@ -13,7 +13,7 @@ enum SQLiteAlerts {
         ON CONFLICT (id) DO UPDATE SET
             start = min(alerts.start, excluded.start), through = max(alerts.through, excluded.through),
             \(AlertTable.end), \(AlertTable.peak),
-            devices = max(alerts.devices, excluded.devices), times = max(alerts.times, excluded.times),
+            devices = max(alerts.devices, excluded.devices), \(AlertTable.times),
             priority = max(alerts.priority, excluded.priority),
             \(AlertTable.limitSince), \(AlertTable.turns),
             fate = CASE WHEN excluded.fate = \(Alert.Fate.told.rawValue)

@@ -125,6 +125,9 @@ package struct UploadWorld {
             expect(
                 lasting.allSatisfy { abs($0.worst) <= abs(episode.value) }
                     && own.contains { $0.worst == episode.value }, "wrong value: \(episode.value)")
+            expect(
+                (lasting.count...own.count).contains(alarm.alert.times),
+                "wrong times: \(alarm.alert.times) of \(own.count)")
             let messages = heard.filter { ([alarm.id] + alarm.twins).contains($0.key.alert) }
             expect(messages.last?.key.event.isEnd == alarm.isOver, "wrong last word: \(start)")
             expect(

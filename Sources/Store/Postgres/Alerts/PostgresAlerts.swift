@@ -47,7 +47,7 @@ enum PostgresAlerts {
             ON CONFLICT (id) DO UPDATE SET
                 start = least(alerts.start, excluded.start), through = greatest(alerts.through, excluded.through),
                 \(AlertTable.end), \(AlertTable.peak),
-                devices = greatest(alerts.devices, excluded.devices), times = greatest(alerts.times, excluded.times),
+                devices = greatest(alerts.devices, excluded.devices), \(AlertTable.times),
                 priority = greatest(alerts.priority, excluded.priority),
                 \(AlertTable.limitSince), \(AlertTable.turns),
                 fate = CASE WHEN excluded.fate = \(Alert.Fate.told.rawValue)
