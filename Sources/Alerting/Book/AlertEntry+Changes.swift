@@ -174,7 +174,8 @@ extension AlertEntry {
             !$0.holds(row.value) && age < $0.patience + context.limits.standsFor
                 && ($0.id == (lastBreach ?? episode.finding).limitID || $0.finding(row.value).side != episode.limitSide
                     || (lasted >= $0.patience
-                        && (age > 2 * SlotCore.roundEvery || lasted - $0.patience < 2 * SlotCore.roundEvery)))
+                        && (isUnmended || age > 2 * SlotCore.roundEvery
+                            || lasted - $0.patience < 2 * SlotCore.roundEvery)))
         }
     }
 

@@ -112,6 +112,8 @@ struct AlertEntry: Hashable, Sendable {
     var settlesAt = Moment(microseconds: .min)
     /// Since when the live readings are beyond a limit on the other side.
     var oppositeSince: Instant?
+    /// Whether every live reading since the last anomaly has been beyond a limit.
+    var isUnmended = false
     /// The finding of the newest reading that has broken a bound.
     @IndirectOptional var lastBreach: Finding?
     /// The limits that live readings have broken since the alarm began.

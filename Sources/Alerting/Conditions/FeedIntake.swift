@@ -96,7 +96,7 @@ enum FeedIntake {
         var mended: Set<AlertID> = []
         for row in rows where row.metric.verdict.model != Detector.errorModel {
             let (line, metric) = (AlertLine(row.series, .anomaly), row.metric)
-            noteSide(of: metric, in: line, &book)
+            noteSide(of: row, in: line, &book)
             let isAnomaly = metric.verdict.result == .anomaly
             for (index, entry) in book.lines[line].enumerated()
             where !entry.isOver && entry.episode.isWatchedFault
@@ -156,11 +156,15 @@ enum FeedIntake {
         return fault
     }
 
-    private static func noteSide(of row: LatestMetric, in line: AlertLine, _ book: inout AlarmBook) {
+    private static func noteSide(of row: LiveReading, in line: AlertLine, _ book: inout AlarmBook) {
         for (index, entry) in book.lines[line].enumerated() {
-            let isOpposite = book.context.isOnOtherSide(row.value, of: entry.episode)
-            guard isOpposite != (entry.oppositeSince != nil) else { continue }
-            book.mark(at: index, in: line) { $0.oppositeSince = isOpposite ? row.time : nil }
+            let isOpposite = book.context.isOnOtherSide(row.metric.value, of: entry.episode)
+            let isUnmended =
+                (entry.isUnmended || row.metric.verdict.result == .anomaly) && !book.context.holdsLimits(row)
+            guard isOpposite != (entry.oppositeSince != nil) || isUnmended != entry.isUnmended else { continue }
+            book.mark(at: index, in: line) {
+                ($0.oppositeSince, $0.isUnmended) = (isOpposite ? $0.oppositeSince ?? row.metric.time : nil, isUnmended)
+            }
         }
     }
 

@@ -121,6 +121,14 @@ extension LimitWatch {
 
     func begun(by time: Instant) -> LimitWatch { LimitWatch(breaches: breaches.filter { $0.since <= time }) }
 
+    /// Adds the breaches of a later time whose `for` already ran at this one.
+    mutating func add(waitingIn later: LimitWatch, by time: Instant) {
+        let new = later.begun(by: time).breaches.filter { one in
+            !one.isTold && !breaches.contains { $0.limit == one.limit }
+        }
+        breaches += new.prefix(Self.countMax - breaches.count)
+    }
+
     /// Takes the start of each breach that also lasts in `other`, if that is earlier or sure.
     /// - Parameter seenThrough: The time of the last reading that `other` has checked.
     /// - Returns: The breaches of `other` that last here.

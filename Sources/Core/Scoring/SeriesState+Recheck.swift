@@ -65,6 +65,7 @@ extension SeriesState {
             if open == nil || from < span.from {
                 (span.from, span.limits, span.lasting, span.lookBack) = (from, limits, [], lookBack)
             }
+            span.limits.add(waitingIn: from > span.from ? limits : open?.limits ?? limits, by: span.from)
             // A backlog may still be on its way to the store.
             if isMissed, through <= span.through { span.stored = nil }
             span.extend(through: through, isBehindStep: vigil.timeBeforeStep ?? through > through)

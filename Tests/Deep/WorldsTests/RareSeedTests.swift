@@ -97,7 +97,7 @@ import Testing
     func aHighAlarmThatIsBackGoesFirst(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
 
     /// A night ends, a device is back from a silence, or an owner dies.
-    @Test(arguments: [1_027_735, 1_033_245, 1_054_248, 1_136_930])
+    @Test(arguments: [1_027_735, 1_033_245, 1_054_248, 1_136_930, 1_241_776, 1_242_597])
     func aWaitRunsOn(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
 
     @Test func aFormerAddressUndoesNoAcknowledgement() { expectNoFinding(in: OracleWorld(seed: 1_046_590)) }
