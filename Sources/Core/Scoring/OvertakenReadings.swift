@@ -34,7 +34,8 @@ package enum OvertakenReadings {
             open.series[series]?.keepVigil { $0.missedBehind = last.time }
         }
         let waiting = state.vigil?.rechecks ?? []
-        let scoredAfter = max(state.vigil?.importedThrough ?? .distantPast, state.vigil?.timeBeforeStep ?? .distantPast)
+        let scoredAfter = max(
+            state.vigil?.afterImport?.lowerBound ?? .distantPast, state.vigil?.timeBeforeStep ?? .distantPast)
         let starts = points.compactMap { point -> Instant? in
             let isUnscored = point.result == .unscored
             guard point.time < time, isUnscored || point.time > scoredAfter else { return nil }

@@ -72,7 +72,11 @@ extension SeriesState {
         if hasVigil || reading.time < time ?? reading.time {
             keepVigil { [time] in $0.take(reading, after: time, now) }
         }
-        if verdict.isLate, !reading.isHistory { keepVigil { $0.importedThrough = reading.time } }
+        if verdict.isLate, !reading.isHistory, let time,
+            (0...ReadingBatch.bufferedAgeMax).contains(reading.time.microseconds(since: time))
+        {
+            keepVigil { $0.afterImport = time...reading.time }
+        }
         let known = index.limits(of: series)
         if !known.isEmpty { followTrend(reading, known) }
         if !known.isEmpty, !reading.isHistory { suspectGap(before: reading) }

@@ -20,8 +20,8 @@ struct Vigil: Hashable, Sendable {
     var lateFaults = LateFaults()
     /// Whether the saved state lacks a span of late readings.
     var hasUnsavedSpan = false
-    /// The time of the first live reading after an import, for an hour. Imports have late verdicts too, but raise no alarm.
-    var importedThrough: Instant?
+    /// From an import's last reading to the first live one, for an hour. Imports have late verdicts too, but raise no alarm.
+    var afterImport: ClosedRange<Instant>?
     /// Whether the last late reading was a sensor's error.
     var wasLateError = false
     /// The first late reading that may come from a node whose clock is behind.
@@ -48,8 +48,8 @@ struct Vigil: Hashable, Sendable {
     mutating func take(_ reading: SeriesState.Arrival, after time: Instant?, _ now: Moment) {
         if late?.isOver(at: now) == true { late = nil }
         lateFaults.forget(before: reading.time.advanced(byMicroseconds: -ReadingBatch.bufferedAgeMax))
-        if reading.time.microseconds(since: importedThrough ?? reading.time) > AnomalyEpisode.gapMax {
-            importedThrough = nil
+        if reading.time.microseconds(since: afterImport?.upperBound ?? reading.time) > AnomalyEpisode.gapMax {
+            afterImport = nil
         }
         hasOutlivedEnd = hasOutlivedEnd || restedAt != nil
         (heldFor, silence, behind, missedBehind, restedAt, isTied, isFound) = (0, nil, nil, nil, nil, false, false)

@@ -53,6 +53,17 @@ struct OvertakenTests {
         #expect(owner.faults == [])
     }
 
+    @Test func aLostThawFromAfterAnImportIsRecorded() {
+        var owner = FaultBench(for: 0)
+        owner.hear(4, ago: 9_000, isHistory: true)
+        owner.hear(4)
+        owner.store(9, ago: 5_000, .anomaly)
+        owner.store(4, ago: 4_000, .normal)
+        OvertakenReadings.take(owner.stored, of: series, into: &owner.slot, owner.models)
+        owner.compare(for: 200)
+        #expect(Set(owner.faults.map(\.value)) == [9])
+    }
+
     @Test func aLateReadingInAPastBreachKeepsItsStart() {
         var owner = FaultBench(for: 0)
         let start = owner.time()
