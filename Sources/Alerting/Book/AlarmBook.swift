@@ -190,6 +190,7 @@ struct AlarmBook: Hashable, Sendable {
     }
 
     mutating func release(_ one: HeldEpisode, _ step: inout Step) {
+        for start in lines.links(after: one) where !resume(from: start, in: one.line, &step) { break }
         guard !resume(from: one.start, in: one.line, &step),
             let index = lines[one.line].firstIndex(where: { $0.fate == .held && $0.episode.start == one.start })
         else { return }
@@ -211,9 +212,7 @@ struct AlarmBook: Hashable, Sendable {
     /// Merges the unreported episode with this start into the alarm that it continues, if there is one.
     private mutating func resume(from start: Instant, in line: AlertLine, _ step: inout Step) -> Bool {
         let entries = lines[line]
-        let index = entries.firstIndex {
-            ($0.fate == .held || $0.fate == .muted) && $0.alert.times == 1 && $0.episode.start == start
-        }
+        let index = entries.firstIndex { $0.isUnsent && $0.episode.start == start }
         guard limits.sameWithin > 0, let index else { return false }
         let all = entries.indices.filter { $0 != index && entries[$0].mayTake(entries[index], context, step) }
         guard let old = all.max(by: { entries[$0].alert.through < entries[$1].alert.through }) else { return false }

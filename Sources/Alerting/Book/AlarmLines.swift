@@ -131,6 +131,13 @@ struct AlarmLines: Hashable, Sendable {
         remove(at: position, in: line)
     }
 
+    /// The starts of the proven faults that are held between this one and the line's next alarm, the latest first.
+    func links(after one: HeldEpisode) -> [Instant] {
+        let later = self[one.line].filter { one.start < $0.episode.start }
+        guard let next = later.filter({ $0.fate.written != nil }).map(\.episode.start).min() else { return [] }
+        return later.filter { $0.fate == .held && $0.isProven }.map(\.episode.start).filter { $0 < next }.sorted(by: >)
+    }
+
     mutating func moveHeld(in line: AlertLine, from old: Instant, to new: Instant) {
         for index in held.indices where held[index].line == line && held[index].start == old {
             held[index] = HeldEpisode(line: line, start: new, until: held[index].until)

@@ -135,6 +135,8 @@ struct AlertEntry: Hashable, Sendable {
         set { alert.episode = newValue }
     }
     var isProven: Bool { isOver && episode.end == provenEnd }
+    var isUnsent: Bool { (fate == .held || fate == .muted) && alert.times == 1 }
+
     var isRestored: Bool { restoredThrough != nil }
     var isOver: Bool { episode.end != nil }
     /// Whether this is a zero-length silence, cancelled by a late reading.

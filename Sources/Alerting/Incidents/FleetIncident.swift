@@ -97,7 +97,9 @@ struct FleetIncident: Hashable, Sendable {
     init(_ alert: Alert, lastEnd: Instant, tellAt: Moment?, joinedAt: Moment) {
         self.alert = alert
         self.lastEnd = alert.members.values.compactMap(\.end).reduce(lastEnd, max)
-        (self.tellAt, firstStart) = (tellAt, alert.episode.start)
+        let unmoved = alert.members.values.filter { $0.corrections == 0 }.map(\.start)
+        firstStart = unmoved.count == alert.members.count ? alert.episode.start : unmoved.min() ?? alert.through
+        self.tellAt = tellAt
         self.joinedAt = joinedAt
         worstLimit = alert.episode.finding
     }
@@ -222,7 +224,7 @@ struct FleetIncident: Hashable, Sendable {
     }
 
     /// Whether a member has a worse value or an earlier time than the incident shows.
-    func isBehind(_ entry: AlertEntry) -> Bool {
+    func lags(behind entry: AlertEntry) -> Bool {
         let member = entry.episode
         guard
             entry.incident == alert.id || open.contains(Member(line: AlertLine(member), start: entry.firstStart))

@@ -104,9 +104,13 @@ struct Incidents: Hashable, Sendable {
         if all[id]?.alert.members[device] != nil { byDevice[device, default: []].insert(id) }
     }
 
+    private func ids(of entry: AlertEntry) -> Set<AlertID> {
+        (byDevice[entry.episode.series.device] ?? []).union([entry.incident].compactMap(\.self))
+    }
+
     /// Has the incidents of an entry take what has since become known of it.
     mutating func follow(_ entry: AlertEntry) {
-        for id in byDevice[entry.episode.series.device] ?? [] where all[id]?.isBehind(entry) == true {
+        for id in ids(of: entry) where all[id]?.lags(behind: entry) == true {
             edit(id, isToStore: true) { $0.follow(entry) }
         }
     }
@@ -114,8 +118,7 @@ struct Incidents: Hashable, Sendable {
     /// Removes an ended entry from its incidents' open members.
     mutating func end(_ entry: AlertEntry) {
         let member = FleetIncident.Member(line: AlertLine(entry.episode), start: entry.firstStart)
-        let ids = (byDevice[entry.episode.series.device] ?? []).union([entry.incident].compactMap(\.self))
-        for id in ids where all[id]?.open.contains(member) == true {
+        for id in ids(of: entry) where all[id]?.open.contains(member) == true {
             edit(id, isToStore: true) {
                 $0.end(member, at: entry.episode.end ?? member.start, because: entry.episode.ending)
             }
