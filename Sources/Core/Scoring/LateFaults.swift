@@ -15,6 +15,7 @@ struct LateFaults: Hashable, Sendable {
         }
     }
 
+    /// The closest of so many in a day are part of one alarm.
     private static let groupsMax = 64
 
     /// In the order of their times.
@@ -59,14 +60,19 @@ extension LateFaults {
     static let encodedCountMax = groupsMax * groupBytes
 
     func encoded() -> [UInt8] {
-        groups.flatMap { [$0.times.lowerBound, $0.times.upperBound, $0.end] }.flatMap { Rhythm.bytes($0.microseconds) }
+        var writer = ByteWriter()
+        for time in groups.flatMap({ [$0.times.lowerBound, $0.times.upperBound, $0.end] }) {
+            writer.write(time.microseconds)
+        }
+        return writer.bytes
     }
 
     init(decoding bytes: ArraySlice<UInt8>) {
-        var rest = bytes.prefix(Self.encodedCountMax)
-        while rest.count >= Self.groupBytes {
-            let times = (0..<3).map { _ in Instant(microseconds: Rhythm.number(&rest)) }
-            groups.append(Group(times: times[0]...max(times[0], times[1]), end: times[2]))
+        bytes.prefix(Self.encodedCountMax).withUnsafeBytes {
+            var reader = ByteReader($0)
+            while let times = try? (0..<3).map({ _ in Instant(microseconds: try reader.readInt64()) }) {
+                groups.append(Group(times: times[0]...max(times[0], times[1]), end: times[2]))
+            }
         }
     }
 }

@@ -58,8 +58,8 @@ struct LateRun: Hashable, Sendable {
         let until = time.advanced(byMicroseconds: state.rhythm.isRegular ? state.rhythm.interval : 0)
         let broken = limits.take(reading.value, at: time, until: until, known, usual: state.usual)
         if broken == nil || !limits.continues(before), previous.time < time, before.isBreached,
-            let held = before.broken(
-                holding: previous.value, from: previous.time, until: time, known, usual: state.usual)
+            case var former = before,
+            let held = former.hold(previous.value, from: previous.time, until: time, known, usual: state.usual)
         {
             take(previous, held, in: state, &faults)
         }

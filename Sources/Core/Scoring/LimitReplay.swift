@@ -64,8 +64,7 @@ struct LimitReplay {
     /// Lets the last value hold until just before this time.
     mutating func hold(until next: Instant) {
         guard let newest, last.isBreached else { return }
-        let until = max(newest.time, next.advanced(byMicroseconds: -1))
-        guard let held = last.take(newest.value, at: newest.time, until: until, known, usual: state.usual), held.isNew
+        guard let held = last.hold(newest.value, from: newest.time, until: next, known, usual: state.usual)
         else { return }
         faults.append(state.record(of: reading(at: newest), held))
         if isInOrder { peak.take(reading(at: newest), breaking: held) }

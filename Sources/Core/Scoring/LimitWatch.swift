@@ -73,13 +73,12 @@ struct LimitWatch: Hashable, Sendable {
     }
 
     /// The limit whose `for` runs out while a value holds until just before the next reading.
-    func broken(
-        holding value: Double, from time: Instant, until next: Instant, _ limits: [AlarmLimit],
+    mutating func hold(
+        _ value: Double, from time: Instant, until next: Instant, _ limits: [AlarmLimit],
         usual: (mean: Double, width: Double)
     ) -> Broken? {
-        var watch = self
         let until = max(time, next.advanced(byMicroseconds: -1))
-        return watch.take(value, at: time, until: until, limits, usual: usual).flatMap { $0.isNew ? $0 : nil }
+        return take(value, at: time, until: until, limits, usual: usual).flatMap { $0.isNew ? $0 : nil }
     }
 
     /// When the next `for` runs out if the value holds.

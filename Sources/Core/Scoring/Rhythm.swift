@@ -185,12 +185,12 @@ extension Rhythm {
         }
     }
 
-    static func bytes(_ number: Int64) -> [UInt8] {
+    private static func bytes(_ number: Int64) -> [UInt8] {
         (0..<8).map { UInt8(truncatingIfNeeded: number >> ($0 * 8)) }
     }
 
     /// - Precondition: eight bytes at least.
-    static func number(_ bytes: inout ArraySlice<UInt8>) -> Int64 {
+    private static func number(_ bytes: inout ArraySlice<UInt8>) -> Int64 {
         defer { bytes = bytes.dropFirst(8) }
         return bytes.prefix(8).reversed().reduce(0) { $0 << 8 | Int64($1) }
     }

@@ -109,7 +109,8 @@ extension SeriesState {
         holding value: Double, from time: Instant, until next: Instant, in series: Series, _ watch: LimitWatch,
         _ known: [AlarmLimit]
     ) -> AnomalyEpisode? {
-        watch.broken(holding: value, from: time, until: next, known, usual: usual).map {
+        var watch = watch
+        return watch.hold(value, from: time, until: next, known, usual: usual).map {
             record(of: Reading(series: series, time: time, value: value), $0)
         }
     }
