@@ -31,7 +31,7 @@ package struct BackdatedRun: Sendable {
         before later: [HistoryPoint], in slot: inout SlotCore, _ models: inout ModelRegistry, now: Moment,
         at wall: Instant
     ) -> [SilenceEnd]? {
-        if let step = ownersStep(in: slot, at: wall) {
+        if let step = ownersStep(in: slot, at: wall) ?? unsetStep(in: slot, models, at: wall) {
             return BackdatedRun(series: series, points: points, step: step).place(
                 before: later, in: &slot, &models, now: now, at: wall)
         }
@@ -97,6 +97,17 @@ package struct BackdatedRun: Sendable {
         guard step == .epoch, isRecent(at: wall), let time = slot.series?[series]?.time, time > .epoch,
             points.last?.time ?? wall <= wall,
             time.microseconds(since: wall) > Alert.aheadMax
+        else { return nil }
+        return time
+    }
+
+    /// Nothing orders a reading from an unset clock. If it breaks a limit and its series is quiet, it counts as the newest,
+    /// because a door that is open must not be told as closed again.
+    private func unsetStep(in slot: SlotCore, _ models: ModelRegistry, at wall: Instant) -> Instant? {
+        guard step == .epoch, let last = points.last, last.time < LogClock.datedFrom,
+            models.limits.limits(of: series).areBroken(by: last.value), let state = slot.series?[series],
+            let time = state.time,
+            time >= LogClock.datedFrom, wall.microseconds(since: state.lastHeard) > ReadingAge.lateMin
         else { return nil }
         return time
     }

@@ -72,6 +72,7 @@ struct BackdatedTests {
         owner.commit([(owner.time(ago: 1_800_000_000), 9)], &clock)
         owner.compare(for: 100)
         #expect(Set(owner.faults.map(\.value)) == [9])
+        #expect(owner.slot.series?[series]?.value == 9)
     }
 
     @Test(arguments: [false, true], [false, true]) func aReadingOfLastMonthIsFoundInANewLogAndInAFullOne(
