@@ -64,7 +64,7 @@ struct LateRun: Hashable, Sendable {
             take(previous, held, in: state, &faults)
         }
         if !limits.continues(before) {
-            let whole = finish(at: time, in: state)
+            let whole = finish(by: reading, in: state)
             faults = faults.filter { one in !whole.contains { $0.id == one.id } } + whole
         }
         if let broken {
@@ -89,12 +89,16 @@ struct LateRun: Hashable, Sendable {
         if isNeeded(record) { faults.append(record) }
     }
 
-    /// The records that complete a breach, now that a reading of this time is no part of it.
-    private mutating func finish(at time: Instant, in state: SeriesState) -> [AnomalyEpisode] {
+    /// The records that complete a breach, now that this reading is no part of it.
+    private mutating func finish(by reading: Reading, in state: SeriesState) -> [AnomalyEpisode] {
+        let time = reading.time
         defer { (records, peak) = ([], BreachPeak()) }
         guard isInOrder else { return isNewestFirst ? peak.lastRecord(in: state) : [] }
         var all = (records + peak.worstRecord(in: state).filter { !records.contains($0) }).filter { $0.start < time }
-        for index in all.indices where !isBreached || all[index].limitSide != nil { all[index].provenEnd = time }
+        for index in all.indices
+        where !isBreached || all[index].limitSide != nil && all[index].finding.isBroken(by: reading.value) == false {
+            all[index].provenEnd = time
+        }
         return all
     }
 

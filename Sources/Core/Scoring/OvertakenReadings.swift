@@ -22,8 +22,10 @@ package enum OvertakenReadings {
     }
 
     /// A value that breaks a limit has its span checked again. If it has the time of the newest, it replaces a good value.
+    /// - Parameter recorded: The stored faults of the last day. An owner that died may have left some without their true end.
     package static func take(
-        _ points: [HistoryPoint], of series: Series, into slot: inout SlotCore, _ models: ModelRegistry
+        _ points: [HistoryPoint], recorded: [AnomalyEpisode] = [], of series: Series, into slot: inout SlotCore,
+        _ models: ModelRegistry
     ) {
         guard var open = slot.takeOpen() else { return }
         defer { slot.state = .open(open) }
@@ -36,11 +38,19 @@ package enum OvertakenReadings {
         let waiting = state.vigil?.rechecks ?? []
         let scoredAfter = max(
             state.vigil?.afterImport?.lowerBound ?? .distantPast, state.vigil?.timeBeforeStep ?? .distantPast)
+        let scored = points.filter { $0.result != .unscored && scoredAfter < $0.time }.map(\.time)
+        let lost = recorded.filter { fault in
+            let next = scored[scored.partitionPoint { $0 < fault.start }...].first
+            return fault.limitSince != nil && next ?? .distantFuture < fault.end ?? .distantPast
+                && state.vigil?.lateFaults.contains(fault.start) != true
+        }
+        open.series[series]?.keepVigil { $0.lateFaults.note(lost) }
+        let lateFaults = open.series[series]?.vigil?.lateFaults
         let starts = points.compactMap { point -> Instant? in
             let isUnscored = point.result == .unscored
             guard point.time < time, isUnscored || point.time > scoredAfter else { return nil }
             let start =
-                state.vigil?.lateFaults.start(changedAt: point.time)
+                lateFaults?.start(changedAt: point.time)
                 ?? (known.areBroken(by: point.value) ? point.time : nil)
             return start.flatMap { start in
                 waiting.contains {

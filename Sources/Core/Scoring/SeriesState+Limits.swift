@@ -148,7 +148,13 @@ extension SeriesState {
         keepVigil { [watched] in
             $0.late = run
             $0.lateFaults.note(watched.faults)
+            $0.hasUnsavedSpan = $0.hasUnsavedSpan || !watched.faults.isEmpty
+            // A recent verdict raises an alarm even without a record.
+            if verdict?.result == .anomaly, reading.lag <= ReadingBatch.historyAge {
+                $0.lateFaults.note(from: late.time, through: late.time)
+            }
         }
+        if !watched.faults.isEmpty { unsaved.noteNews() }
         let isSuspect = run.isBreached || changedFrom != nil
         if isSuspect { suspect(lateAt: changedFrom ?? reading.time, known) }
         if let verdict, verdict.result == .anomaly || learned.result == .learning { return verdict }

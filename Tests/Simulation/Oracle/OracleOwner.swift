@@ -53,7 +53,7 @@ struct OracleOwner {
         for (series, span) in exchange(&store.unscored, with: [:]).sorted(by: { $0.key < $1.key }) {
             guard let times = OvertakenReadings.times(within: span, of: series, in: slot, models) else { continue }
             let points = store.history(of: series, from: times.lowerBound).filter { times.contains($0.time) }
-            OvertakenReadings.take(points, of: series, into: &slot, models)
+            OvertakenReadings.take(points, recorded: store.faults(of: series), of: series, into: &slot, models)
             if !OvertakenReadings.areKept(of: series, in: slot) { store.unscored[series] = span }
         }
     }

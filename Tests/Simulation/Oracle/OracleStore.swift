@@ -167,6 +167,10 @@ struct OracleStore {
         }
     }
 
+    func faults(of series: Series) -> [AnomalyEpisode] {
+        faults.map(\.episode).filter { $0.series == series }.map(withEnd)
+    }
+
     private func rows(of series: Series, from: Instant) -> ArraySlice<Row> {
         let rows = readings[series] ?? []
         return rows[(rows.lastIndex { $0.time < from }.map { $0 + 1 } ?? 0)...]
