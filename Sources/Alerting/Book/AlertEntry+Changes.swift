@@ -70,6 +70,7 @@ extension AlertEntry {
             let isLate =
                 new.alert.what == .limit
                 && new.episode.end.map { step.time.microseconds(since: $0) > ReadingAge.lateMin } == true
+            hasReturnedLive = hasReturnedLive || !isLate
             if isLate || (new.episode.namesState && new.episode.value != (present ?? episode).value) {
                 alert.news = Alert.News(start: new.alert.through, heard: step.time)
             }

@@ -106,6 +106,8 @@ struct AlertEntry: Hashable, Sendable {
     var recordedThrough = Instant.distantPast
     /// Whether a poll brought the fault, and not the live feed.
     var isFromStore = false
+    /// Whether it has an occurrence that came in order, of which no owner need prove the end.
+    var hasReturnedLive = false
     /// The last end that an owner has proved.
     var provenEnd: Instant?
     /// Until when the rest of an upload may still change the end.

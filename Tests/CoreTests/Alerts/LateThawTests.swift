@@ -202,6 +202,25 @@ struct LateThawTests {
         #expect(site.alarm?.id == silence.id && site.alarm?.alert.episode.end == times.end)
     }
 
+    @Test mutating func liveReturnsAfterALateThawAllCount() {
+        var faults = [thaw(of: "d", until: 0, isProven: false), thaw(of: "d", until: -400, isProven: true)]
+        for number in 0..<5 {
+            if number == faults.count {
+                let (now, first) = (site.sender.time, faults[0])
+                faults.append(first.with(id: .anomaly(of: first.series, from: now), start: now, end: nil))
+                faults[number].limitSince = now
+            }
+            for _ in 0..<4 {
+                site.sender.wait(5)
+                site.sender.answerLook { [faults] in $0.faults = [faults[number]] }
+                site.store()
+            }
+            if number > 1 { site.sender.give(.heard([faults[number].with(end: site.sender.time)])) }
+            site.sender.wait(5)
+        }
+        #expect(site.alarm?.alert.times == 4)
+    }
+
     @Test mutating func aRecordThatWasTakenStillShortensAnAlarm() {
         let proven = thaw(of: "d", until: -400, isProven: true)
         for episodes in [[proven.with(end: site.sender.time)], [proven], []] {
