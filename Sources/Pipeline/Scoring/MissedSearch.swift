@@ -113,16 +113,15 @@ package struct MissedSearch {
                 within: span.times, of: series, in: owner.slot(of: series.device), owner.models)
         else { return }
         let to = times.upperBound.advanced(byMicroseconds: 1)
-        let recorded = try await owner.store.faults(
-            AnomalyQuery(
-                from: to.advanced(byMicroseconds: -ReadingBatch.bufferedAgeMax), to: to, device: series.device,
-                metric: series.metric, limit: SlotCore.pointsMax)
-        )
+        let lastDay = AnomalyQuery(
+            from: to.advanced(byMicroseconds: -ReadingBatch.bufferedAgeMax), to: to, device: series.device,
+            metric: series.metric, limit: SlotCore.pointsMax)
         var page: [HistoryPoint] = []
         repeat {
             page = try await owner.store.history(
                 of: series, from: times.lowerBound, to: to, after: page.last,
                 limit: SlotCore.pointsMax)
+            let recorded = page.allSatisfy { $0.result == .unscored } ? [] : try await owner.store.faults(lastDay)
             _ = take(page, of: series, on: owner) { slot, models, _ in
                 OvertakenReadings.take(page, recorded: recorded, of: series, into: &slot, models)
                 return []
