@@ -76,7 +76,7 @@ struct FleetIncident: Hashable, Sendable {
     }
 
     /// Whether the episode is a silence that could have begun at the same moment as all the members.
-    private func sharesCause(_ episode: AnomalyEpisode) -> Bool {
+    func sharesCause(_ episode: AnomalyEpisode) -> Bool {
         alert.cause == .silence && episode.kind == .silence && !episode.isSilenceOfSeries
             && episode.start <= firstDue ?? alert.through
             && episode.due >= alert.through

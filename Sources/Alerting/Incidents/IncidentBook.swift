@@ -42,9 +42,9 @@ struct IncidentBook: Hashable, Sendable {
         let (isWanted, start) = (context.isWanted(episode, at: time), episode.start)
         let covering = all.near(episode).filter {
             guard $0.covers(episode, context.limits) else { return false }
-            let isKnown = $0.lists(episode) || (!$0.isOfSite && $0.spans(start))
-            if !isKnown, let alarm = context.handled[$0.alert.id],
-                $0.isOfSite || (episode.isWatchedFault && alarm.acknowledgement != nil)
+            let isKnown = $0.lists(episode) || (!$0.isOfSite && $0.spans(start)) || $0.sharesCause(episode)
+            if !isKnown, context.handled[$0.alert.id] != nil,
+                $0.isOfSite || episode.isWatchedFault || episode.kind == .silence
             {
                 return false
             }

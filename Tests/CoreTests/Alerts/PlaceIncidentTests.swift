@@ -139,6 +139,15 @@ private struct Chain {
         #expect(chain.listed == ["d0d1d2d3d4", "d5"] && chain.heard(by: "a").count == 2)
     }
 
+    @Test func aSeenOutageTakesNoDeviceThatFailedLater() {
+        var chain = Chain(Self.shops)
+        chain.pass(10, hearing: (0..<5).map { AlertBench.episode("d\($0)", 0, kind: .silence) })
+        chain.acknowledgeAll()
+        chain.pass(30)
+        chain.pass(40, hearing: [AlertBench.episode("d5", 35, kind: .silence)])
+        #expect(chain.listed == ["d0d1d2d3d4", "d5"] && chain.heard(by: "a").count == 2)
+    }
+
     @Test func eachPartOfALargeOutageIsUrgent() {
         var chain = Chain(Self.shops, rules: Self.managers, readers: ["X/North/Back"], active: 15)
         chain.pass(10, hearing: (0..<6).map { AlertBench.episode("d\($0)", 0, kind: .silence) })
