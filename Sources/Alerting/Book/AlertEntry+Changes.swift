@@ -78,6 +78,10 @@ extension AlertEntry {
             present = new.episode.score > episode.score ? nil : new.episode
             hasSeveralReadings = new.hasSeveralReadings
             knownScore = knownScore ?? episode.score
+        } else if isOver, new.alert.what == .limit {
+            let after = max(alert.through, alert.news?.start ?? .distantPast)
+            alert.news = Alert.News(start: after.advanced(byMicroseconds: 1), heard: step.time)
+            present = new.episode
         }
         let (times, overflow) = alert.times.addingReportingOverflow(new.alert.times)
         alert.times = overflow ? .max : times

@@ -123,8 +123,9 @@ extension Alarm {
             alarm.acknowledgement = seen
             if alarm.acknowledgement(at: seen.at) != nil { break }
         }
-        // Seeing an ended alarm of a limit marks all its rows, so this one came afterwards.
-        if let end = alert.episode.end, other.isOver, other.acknowledgement == nil, other.alert.what == .limit,
+        // Seeing an ended alarm of a limit marks all its rows, so an unmarked one came afterwards.
+        if let end = alert.episode.end, other.isOver, acknowledgement == nil || other.acknowledgement == nil,
+            other.alert.what == .limit,
             end <= other.alert.episode.start
         {
             alarm.acknowledgement = nil

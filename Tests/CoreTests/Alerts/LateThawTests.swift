@@ -131,9 +131,10 @@ struct LateThawTests {
         #expect(site.alarm?.alert.episode.end == end)
     }
 
-    @Test(arguments: [false, true]) mutating func aThawThatComesAfterSeenIsUnseen(hasOwnRow: Bool) throws {
+    @Test(arguments: [false, true], [-300, -900] as [Double])
+    mutating func aThawThatComesAfterSeenIsUnseen(hasOwnRow: Bool, start: Double) throws {
         let first = thaw(of: "d", until: -400, isProven: true)
-        let times = AlertBench.episode("d", -300, -200)
+        let times = AlertBench.episode("d", start, start + 100)
         let second = first.with(id: times.id, start: times.start, end: times.end)
         var seen: Alarm?
         for fault in [first, second] {
