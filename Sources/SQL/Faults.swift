@@ -45,9 +45,7 @@ extension SQLStore {
         try await read("reading new faults") { connection in
             // Planning the search for ends takes long on a table with many chunks, and there is seldom a new fault.
             guard try connection.int64("SELECT taken FROM faults WHERE taken = 0 LIMIT 1") != nil else { return [] }
-            let new = try self.faults(
-                where: "taken = 0 ORDER BY score DESC, id LIMIT $1 OFFSET $2", [.limit(limit), .int64(Int64(count))],
-                connection)
+            let new = try self.faults(where: FaultTable.untaken, [.limit(limit), .int64(Int64(count))], connection)
             return FaultTable.endingRetracted(new).sorted { ($1.score, $0.id) < ($0.score, $1.id) }
         }
     }
@@ -76,6 +74,8 @@ package enum FaultTable {
         id, kind, device, metric, start, peak, limit_since, score, value, reason, model, model_version, ending, further,
         finding, other_since, proven_end
         """
+
+    fileprivate static let untaken = "taken = 0 ORDER BY score DESC, id LIMIT $1 OFFSET $2"
 
     fileprivate static let upsert = """
         INSERT INTO faults (\(columns))

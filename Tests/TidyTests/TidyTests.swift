@@ -94,7 +94,7 @@ import Testing
             "MembershipCore": 820,
             "Scoring": 1_010,
             "SeriesState": 895,
-            "SlotCore": 907,
+            "SlotCore": 906,
             "World": 1_512,
         ])
 

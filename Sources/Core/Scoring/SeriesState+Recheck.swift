@@ -59,19 +59,7 @@ extension SeriesState {
     }
 
     mutating func suspect(from: Instant, _ limits: LimitWatch, through: Instant, isMissed: Bool, lookBack: Int64 = 0) {
-        keepVigil { vigil in
-            let open = vigil.rechecks.last?.isBeforeStep == false ? vigil.rechecks.popLast() : nil
-            var span = open ?? Recheck(from: from, limits: limits, through: through, firstSeen: through)
-            if open == nil || from < span.from {
-                (span.from, span.limits, span.lasting, span.lookBack) = (from, limits, [], lookBack)
-            }
-            span.limits.add(waitingIn: from > span.from ? limits : open?.limits ?? limits, by: span.from)
-            // A backlog may still be on its way to the store.
-            if isMissed, through <= span.through { span.stored = nil }
-            span.extend(through: through, isBehindStep: vigil.timeBeforeStep ?? through > through)
-            if isMissed { span.missedThrough = span.through }
-            vigil.rechecks.append(span)
-        }
+        keepVigil { $0.suspect(from: from, limits, through: through, isMissed: isMissed, lookBack: lookBack) }
     }
 
     /// Notes the readings after `old`, a time from before the clock went back, which a crashed owner may have seen.

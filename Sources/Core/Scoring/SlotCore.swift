@@ -137,9 +137,7 @@ package struct SlotCore: Hashable, Sendable {
         }
     }
 
-    package mutating func handle(
-        _ event: Event, now: Moment, models: inout ModelRegistry
-    ) -> [Effect] {
+    package mutating func handle(_ event: Event, now: Moment, models: inout ModelRegistry) -> [Effect] {
         switch event {
         case .score(let ticket, let call, let part): return score(ticket, call, part, now, &models)
         case .owned(let former): return owned(from: former, now, &models)

@@ -58,6 +58,21 @@ struct Vigil: Hashable, Sendable {
         fastThrough = latest > reading.time ? latest : nil
     }
 
+    /// Adds a span to the present one.
+    mutating func suspect(from: Instant, _ limits: LimitWatch, through: Instant, isMissed: Bool, lookBack: Int64) {
+        let open = rechecks.last?.isBeforeStep == false ? rechecks.popLast() : nil
+        var span = open ?? Recheck(from: from, limits: limits, through: through, firstSeen: through)
+        if open == nil || from < span.from {
+            (span.from, span.limits, span.lasting, span.lookBack) = (from, limits, [], lookBack)
+        }
+        span.limits.add(waitingIn: from > span.from ? limits : open?.limits ?? limits, by: span.from)
+        // A backlog may still be on its way to the store.
+        if isMissed, through <= span.through { span.stored = nil }
+        span.extend(through: through, isBehindStep: timeBeforeStep ?? through > through)
+        if isMissed { span.missedThrough = span.through }
+        rechecks.append(span)
+    }
+
     /// The true time of a reading from a clock that was behind and is right again. At the reading's own time, older
     /// readings would seem to end its fault.
     /// - Parameter heard: When it arrived, by the present clock.
