@@ -46,12 +46,11 @@ struct AlarmsCommand: AsyncParsableCommand {
 
     @Option(
         help: .init(
-            "List only this state: open, acknowledged, shelved, unseen, ended or all. (default: all that have "
-                + "not ended)",
+            "List only this state: open, acknowledged, shelved, unseen, ended or all. (default: the first four)",
             valueName: "state"))
     var state: String?
 
-    @Option(help: .init("List only this cause: unusual, limit, silence or fleet.", valueName: "cause"))
+    @Option(help: .init("List only this cause: unusual, limit, silence, fleet or system.", valueName: "cause"))
     var cause: String?
 
     @Flag(help: "List the accepted alarms that can still be reopened.")
