@@ -23,15 +23,16 @@ struct StoreIntake {
             follow(id, episodes, &book, &step)
         }
         let cut = look.cut(book.limits.cutMargin)
-        let older = Dictionary(grouping: look.faults.filter { $0.limitSince != nil && $0.start < cut }, by: \.series)
+        let untaken = Dictionary(grouping: look.faults.filter { $0.limitSince != nil }, by: \.series)
         for var episode in look.episodes.sorted(by: { $0.isBefore($1) })
         where episode.start < look.request.to || episode.end == nil {
-            // The window shows only the last part of a long upload, whose first records must begin the alarm.
-            if episode.end != nil, older[episode.series]?.contains(where: episode.overlaps) == true,
-                book.lines[AlertLine(episode)].isEmpty
-            {
-                continue
+            // The window shows only the last part of a long upload, so its records must begin the alarm.
+            let line = book.lines[AlertLine(episode)]
+            let awaitsRecord = untaken[episode.series]?.contains { record in
+                episode.overlaps(record)
+                    && (line.isEmpty ? record.start < cut : line.allSatisfy { $0.isOver && $0.isFar(from: record) })
             }
+            if episode.end != nil, awaitsRecord == true { continue }
             // While a fault stands, only a new record moves its `limitSince`. A clock that went back meets old ones.
             if let since = episode.limitSince,
                 book.lines[AlertLine(episode)].contains(where: { $0.stood(before: since) })
