@@ -56,7 +56,7 @@ extension SQLStore {
                 try connection.run(
                     """
                     UPDATE faults SET taken = 1 WHERE id = $1 AND score <= $2
-                        AND (proven_end IS NULL OR (proven_end = $3 AND coalesce(limit_since = $4, true)))
+                        AND (proven_end IS NULL OR proven_end = $3) AND coalesce(limit_since = $4, true)
                     """, [.text(one.id.text), .double(one.score), .time(one.provenEnd), .time(one.limitSince)])
             }
             try connection.run(
@@ -84,7 +84,8 @@ package enum FaultTable {
         ON CONFLICT (id) DO UPDATE SET limit_since = excluded.limit_since, score = excluded.score,
             value = excluded.value, reason = excluded.reason, model = excluded.model,
             further = excluded.further, finding = excluded.finding, other_since = excluded.other_since, taken = 0
-        WHERE excluded.score > faults.score
+        WHERE excluded.score > faults.score OR (excluded.score = faults.score AND faults.proven_end IS NULL
+            AND excluded.limit_since < faults.limit_since)
         """
 
     /// Any reading ends a silence. A broken limit ends with one that was scored and is no anomaly.

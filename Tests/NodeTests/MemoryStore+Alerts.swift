@@ -108,7 +108,9 @@ extension MemoryStore {
                 let old = tables.faults[fault.id]?.fault
                 var new = old.flatMap { $0.score >= fault.score ? $0 : nil } ?? fault
                 new.provenEnd = [old?.provenEnd, fault.provenEnd].compactMap(\.self).min()
-                if fault.provenEnd != nil, fault.model == new.model {
+                let isEarlier =
+                    new.provenEnd == nil && fault.limitSince ?? .distantFuture < new.limitSince ?? .distantPast
+                if fault.provenEnd != nil || isEarlier, fault.model == new.model {
                     new.limitSince = fault.limitSince
                 }
                 if new != old { tables.faults[fault.id] = (new, false) }

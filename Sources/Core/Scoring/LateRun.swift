@@ -93,7 +93,7 @@ struct LateRun: Hashable, Sendable {
     private mutating func finish(by reading: Reading, in state: SeriesState) -> [AnomalyEpisode] {
         let time = reading.time
         defer { (records, peak) = ([], BreachPeak()) }
-        guard isInOrder else { return isNewestFirst ? peak.lastRecord(in: state) : [] }
+        guard isInOrder else { return isNewestFirst ? peak.worstRecord(in: state) + peak.lastRecord(in: state) : [] }
         var all = (records + peak.worstRecord(in: state).filter { !records.contains($0) }).filter { $0.start < time }
         for index in all.indices
         where !isBreached || all[index].limitSide != nil && all[index].finding.isBroken(by: reading.value) == false {

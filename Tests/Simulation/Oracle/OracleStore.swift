@@ -78,7 +78,10 @@ struct OracleStore {
             if let index = faults.firstIndex(where: { $0.episode.id == fault.id }) {
                 let end = [faults[index].episode.provenEnd, fault.provenEnd].compactMap(\.self).min()
                 if end != faults[index].episode.provenEnd { faults[index].isTaken = false }
-                if fault.score > faults[index].episode.score { faults[index] = (fault, false) }
+                let old = faults[index].episode
+                let isEarlier =
+                    old.provenEnd == nil && fault.limitSince ?? .distantFuture < old.limitSince ?? .distantPast
+                if fault.score > old.score || (fault.score == old.score && isEarlier) { faults[index] = (fault, false) }
                 faults[index].episode.provenEnd = end
                 if fault.provenEnd != nil, fault.model == faults[index].episode.model,
                     fault.limitSince != faults[index].episode.limitSince
@@ -95,7 +98,7 @@ struct OracleStore {
         for one in taken {
             for index in faults.indices
             where faults[index].episode.id == one.id && faults[index].episode.provenEnd == one.provenEnd {
-                let isRevised = one.provenEnd != nil && faults[index].episode.limitSince != one.limitSince
+                let isRevised = faults[index].episode.limitSince != one.limitSince
                 if faults[index].episode.score <= one.score, !isRevised { faults[index].isTaken = true }
             }
         }

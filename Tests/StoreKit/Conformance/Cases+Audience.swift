@@ -113,6 +113,11 @@ extension ConformanceCase {
         try await store.markTaken([limit, silence], at: Make.time(50))
         try await store.note(faults: [limit])
         #expect(try await store.newFaults(limit: 10, skipping: 0) == [])
+        var earlier = limit
+        earlier.limitSince = Make.time(-3)
+        try await store.note(faults: [earlier])
+        try await store.markTaken([limit], at: Make.time(50))
+        #expect(try await store.newFaults(limit: 10, skipping: 0).map(\.limitSince) == [earlier.limitSince])
         try await store.note(faults: [fault("t", .anomaly, score: 0.9)])
         try await store.markTaken([limit], at: Make.time(50))
         #expect(try await store.newFaults(limit: 10, skipping: 0).map(\.score) == [0.9])
