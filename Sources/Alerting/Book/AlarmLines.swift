@@ -106,7 +106,9 @@ struct AlarmLines: Hashable, Sendable {
         let line = AlertLine(entry.episode)
         let rows = self[line].map(\.episode).filter { $0.limitSide == entry.episode.limitSide }
         // Of rows that overlap, the list shows the greater count.
-        let start = rows.filter(entry.episode.overlaps).map(\.start).min() ?? entry.episode.start
+        let start = rows.sorted { $1.isBefore($0) }.reduce(entry.episode.start) {
+            $0 < $1.end ?? .distantFuture ? min($0, $1.start) : $0
+        }
         let breaches = proven[line]?[entry.episode.limitSide == .below] ?? ProvenBreaches()
         return breaches.times(of: entry, from: start, after: rows.compactMap(\.end).filter { $0 <= start }.max())
     }

@@ -193,13 +193,13 @@ extension AlertEntry {
             // A limit that was changed since says nothing about the past.
             fault.finding.limitID != episode.finding.limitID || fault.finding.bound == episode.finding.bound
         else { return false }
-        if old < end,
-            line.contains(where: {
-                old < $0.episode.end ?? .distantFuture && $0.episode.start < end
-                    && (old <= $0.episode.start || !$0.episode.isOnOtherSide(of: episode))
-            })
-        {
-            end = old
+        let met = line.map(\.episode).filter {
+            old < $0.end ?? .distantFuture && $0.start < end && (old <= $0.start || !$0.isOnOtherSide(of: episode))
+        }
+        // The list joins the rows of one breach if they meet.
+        if old < end, let next = met.min(by: { $0.isBefore($1) }) {
+            let isRest = next.end != nil && next.model == episode.model && !next.isOnOtherSide(of: episode)
+            end = isRest && !isProven ? max(old, next.start.advanced(byMicroseconds: 1)) : old
         }
         guard end <= old || !isProven else { return false }
         let since = fault.model == episode.model ? fault.limitSince : episode.limitSince
