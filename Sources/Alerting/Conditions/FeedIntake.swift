@@ -176,9 +176,9 @@ enum FeedIntake {
             let lines = AlertLine.ended(by: row, isUnguarded: book.context.isUnguarded(row.series))
             return lines.flatMap { book.lines[$0] }.compactMap { entry -> AnomalyEpisode? in
                 let (through, time) = (entry.alert.through, row.metric.time)
-                // An older row may also come from a feed that lags behind the store.
+                // An older row may also come from a feed that lags behind the store, or from an owner that has missed readings.
                 let isBehind =
-                    through.microseconds(since: time) > ReadingAge.lateMin
+                    row.isSignOfLife && through.microseconds(since: time) > ReadingAge.lateMin
                     && (entry.restoredThrough == through
                         || now.microseconds(since: entry.knownSince) > book.limits.standsFor)
                 guard !entry.isOver, !entry.stands(at: now, book.limits),
