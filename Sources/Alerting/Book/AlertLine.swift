@@ -213,6 +213,11 @@ struct AlertEntry: Hashable, Sendable {
             ? episode.isFollowed(by: other.episode, score: episode.score) : !isOver && isSame(other.episode)
     }
 
+    /// Whether this row lasts by the occurrence of a later row. An act on two rows that are listed as one writes both into the first.
+    func repeats(_ other: AlertEntry) -> Bool {
+        !isOver && !other.isOver && episode.start < other.episode.start && alert.through == other.alert.through
+    }
+
     /// Whether `other` is the same episode, seen later or by another source.
     func isSame(_ other: AnomalyEpisode, seenThrough: Instant = .distantPast) -> Bool {
         if episode.id == other.id { return true }

@@ -51,7 +51,7 @@ package final class DeliveryPlan {
         (self.alarm, self.conversations, self.settings, self.names, self.time) = (
             alarm, conversations, settings, names, time
         )
-        let isKnown = conversations.values.contains { $0.lastWord?.key.event.isEnd == false }
+        let isKnown = conversations.values.contains(where: \.isOpen)
         pause = pauses.hold(on: alarm, isKnown: isKnown, at: time)
         admission = Admission(alarm, conversations: conversations, settings: settings, names: names, at: time)
     }
@@ -177,7 +177,7 @@ package final class DeliveryPlan {
     package var isUntaken: Bool {
         guard alert.priority == .high, !alarm.isOver, !alert.episode.series.device.isOfDemo, alert.part != .receiver,
             !settings.targets.contains(where: {
-                $0.name != settings.fallback && conversations[$0.id]?.lastWord?.key.event.isEnd == false
+                $0.name != settings.fallback && conversations[$0.id]?.isOpen == true
             })
         else { return false }
         return admission.needsFallback(at: time)

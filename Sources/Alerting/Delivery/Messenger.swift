@@ -1,5 +1,5 @@
 import Core
-package import Ports
+import Ports
 import Telemetry
 
 /// Keeps what each target has heard in line with the book. `DeliveryPlan` decides what a target is owed.
@@ -113,7 +113,8 @@ struct Messenger: Hashable, Sendable {
             entry.isOver
             && book.lines[line].contains { $0.fate == .held || (!$0.isOver && $0.episode.id == entry.episode.id) }
         let waits = newest[line.series].map { entry.isBelied(by: $0.row, heard: $0.at, book.context, step) } == true
-        for (target, delay) in tellStarts(plan, of: entry.written(.told), book, &step) {
+        let twin = others.first(where: entry.repeats)?.episode.id
+        for (target, delay) in tellStarts(plan, of: entry.written(.told), twin: twin, book, &step) {
             let mayReturn = waits || (mayGoOn && (delay > 0 || line.kind == .silence))
             let left = entry.rest(ofOffDelay: delay, step)
             if isReplaced || (left <= 0 && !mayReturn) {
@@ -174,8 +175,11 @@ struct Messenger: Hashable, Sendable {
     }
 
     /// - Parameter stored: The alert as it is stored. The plan's may describe a later reading.
+    /// - Parameter twin: Another row of the same occurrence. A target that has its start needs no second one.
     /// - Returns: The targets that are owed the alarm's end, each with its off-delay.
-    private mutating func tellStarts(_ plan: DeliveryPlan, of stored: Alert, _ book: AlarmBook, _ step: inout Step)
+    private mutating func tellStarts(
+        _ plan: DeliveryPlan, of stored: Alert, twin: AlertID? = nil, _ book: AlarmBook, _ step: inout Step
+    )
         -> [(AlertTarget, Int64)]
     {
         var ends: [(AlertTarget, Int64)] = []
@@ -190,6 +194,7 @@ struct Messenger: Hashable, Sendable {
             if conversation.firstPending != nil { outbox.conversations.note(stored, for: target.id) }
             switch plan.owed(to: target) {
             case .start(let occasion):
+                if let twin, !conversation.isOpen, outbox.conversations[twin][target.id]?.isOpen == true { continue }
                 // A message that was dropped for lack of room would only push out another.
                 guard conversation.messages.last?.state != .givenUp || outbox.count < book.limits.outboxMax / 2 else {
                     continue
@@ -287,11 +292,4 @@ struct Messenger: Hashable, Sendable {
             repetition: bodies, through: part.count < due.count ? part.last?.alert.id : nil, to: target.id, &step)
     }
 
-}
-
-extension AlertDelivery.Key {
-    /// No alert has this id, because the id of an alert always contains a slash.
-    package static func repetition(to target: String) -> Self {
-        Self(alert: "repetition", event: .start, target: target)
-    }
 }

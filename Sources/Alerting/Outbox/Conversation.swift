@@ -54,6 +54,7 @@ package struct Conversation: Hashable, Sendable {
 
     /// The message that the receiver will have heard last. Abandoned ones do not count.
     var lastWord: AlertDelivery? { messages.last { $0.state != .givenUp } }
+    var isOpen: Bool { lastWord?.key.event.isEnd == false }
     var firstPending: AlertDelivery? { messages.first { $0.state == .pending } }
     /// Whether the last message that has arrived is a start.
     var hasHeardStart: Bool { messages.last { $0.state == .delivered }?.key.event.isEnd == false }

@@ -1,4 +1,4 @@
-import Ports
+package import Ports
 import Telemetry
 
 /// A message's place in its target's queue. The lesser goes first.
@@ -87,4 +87,11 @@ struct Lane: Hashable, Sendable {
 
     /// A repetition waits for an idle lane, because it must not overtake an end.
     func isRepetitionDue(at now: Moment) -> Bool { isOpen(at: now) && now >= repeatAt && inFlight == 0 }
+}
+
+extension AlertDelivery.Key {
+    /// No alert has this id, because the id of an alert always contains a slash.
+    package static func repetition(to target: String) -> Self {
+        Self(alert: "repetition", event: .start, target: target)
+    }
 }

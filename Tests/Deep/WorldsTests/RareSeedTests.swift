@@ -37,7 +37,7 @@ import Testing
     /// A new owner finds an old reading, or a stored one has a misleading time.
     @Test(arguments: [
         930_004, 930_235, 930_509, 930_575, 930_806, 930_833, 931_097, 931_277, 931_292, 931_670, 931_757,
-        931_818, 931_885, 931_916, 932_007, 932_091, 930_322, 932_032, 932_095, 933_301, 939_980,
+        931_818, 931_885, 931_916, 932_007, 932_091, 930_322, 932_032, 932_095, 933_301, 939_980, 1_306_785,
     ])
     func anOldReadingIsNoRecovery(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
 
@@ -100,6 +100,8 @@ import Testing
     /// A night ends, a device is back from a silence, or an owner dies.
     @Test(arguments: [1_027_735, 1_033_245, 1_054_248, 1_136_930, 1_241_776, 1_242_597])
     func aWaitRunsOn(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
+
+    @Test func seeingTwoRowsAsOneRingsNoPhone() { expectNoFinding(in: OracleWorld(seed: 1_303_576)) }
 
     @Test func aFormerAddressUndoesNoAcknowledgement() { expectNoFinding(in: OracleWorld(seed: 1_046_590)) }
 
