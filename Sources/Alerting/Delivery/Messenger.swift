@@ -200,7 +200,8 @@ struct Messenger: Hashable, Sendable {
                     continue
                 }
                 let rise: AlertDelivery.Event = stored.priority == .high ? .high : .medium
-                let named = occasion == .graver || isRise(stored, in: conversation) ? rise : .start
+                let hasRisen = conversation.lastWord?.priority ?? stored.priority < stored.priority
+                let named = occasion == .graver || hasRisen ? rise : .start
                 let event = outbox.takeEvent(preferring: named, of: stored, to: target)
                 outbox.writes.add(stored, book.limits)
                 queue(plan.alarm.alert, event, on: occasion, to: target, book, &step)
@@ -213,15 +214,16 @@ struct Messenger: Hashable, Sendable {
         return ends
     }
 
-    private func isRise(_ alert: Alert, in conversation: Conversation) -> Bool {
-        conversation.lastWord?.priority.map { $0 < alert.priority } ?? false
-    }
-
     private mutating func tellEnd(of alert: Alert, to target: AlertTarget, _ book: AlarmBook, _ step: inout Step) {
         let isPlain = alert.times == 1 || alert.priority == .low
         let named: AlertDelivery.Event = isPlain ? .end : alert.priority == .high ? .endOfHigh : .endOfMedium
         outbox.writes.add(alert, book.limits)
-        queue(alert, outbox.takeEvent(preferring: named, of: alert, to: target), on: nil, to: target, book, &step)
+        var shown = alert
+        // See `CancelledSilences`. The message cannot wait for the newer reading that gives the row its end.
+        if alert.episode.kind == .silence, alert.episode.end == alert.through {
+            shown.episode.end = max(alert.through, step.time)
+        }
+        queue(shown, outbox.takeEvent(preferring: named, of: alert, to: target), on: nil, to: target, book, &step)
     }
 
     private mutating func queue(

@@ -201,6 +201,8 @@ struct LateThawTests {
             site.store()
         }
         #expect(site.alarm?.id == silence.id && site.alarm?.alert.episode.end == times.end)
+        let told = site.sender.answerPosts() + site.sender.answerPosts()
+        #expect(told.filter(\.key.event.isEnd).map { $0.has("end", times.start.description) } == [false])
     }
 
     @Test mutating func liveReturnsAfterALateThawAllCount() {
