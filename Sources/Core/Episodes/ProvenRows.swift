@@ -27,19 +27,50 @@ package enum ProvenRows {
         return all.sorted { $0.time > $1.time }
     }
 
-    /// Gives each episode the `limitSince` of its last record. No verdict shows when a `for` began.
-    package static func dated(_ episodes: [AnomalyEpisode], by faults: [AnomalyEpisode]) -> [AnomalyEpisode] {
-        let records = Dictionary(grouping: faults.filter { $0.limitSince != nil }, by: \.series).mapValues {
-            $0.sorted { $0.start < $1.start }
-        }
+    /// Gives each episode the `limitSince` of its last record. No verdict shows when a `for` began, so the first reading of
+    /// the last breach stands in for a record that is older than the range or than its retention.
+    /// - Parameter rows: Newest first.
+    package static func dated(_ episodes: [AnomalyEpisode], by faults: [AnomalyEpisode], or rows: [AnomalyRow])
+        -> [AnomalyEpisode]
+    {
+        let records = EpisodesBySeries(faults.filter { $0.limitSince != nil })
+        let breaking = Dictionary(grouping: rows.filter { $0.verdict.priority != nil }, by: \.model)
+        let breaches = EpisodesBySeries(breaking.values.flatMap { AnomalyEpisode.episodes(of: $0) })
         return episodes.map { episode in
-            let own = records[episode.series] ?? []
-            let before = own[..<own.partitionPoint { $0.start < episode.end ?? .distantFuture }]
             var dated = episode
-            // A `for` that runs out between two readings has its record just before the first anomalous one.
-            dated.limitSince =
-                before.reversed().prefix(while: episode.overlaps).first { $0.model == episode.model }?.limitSince
+            dated.limitSince = records.last(in: episode)?.limitSince ?? breaches.last(in: episode)?.start
             return dated
         }
+    }
+
+    /// The faults that no episode shows, each once.
+    package static func faults(_ records: [AnomalyEpisode], besides episodes: [AnomalyEpisode]) -> [AnomalyEpisode] {
+        let shown = EpisodesBySeries(episodes)
+        var last: [Series: [AnomalyEpisode.Kind: AnomalyEpisode]] = [:]
+        return records.sorted { $0.start < $1.start }.filter { fault in
+            guard fault.ending == nil, shown.before(endOf: fault).last?.overlaps(fault) != true,
+                last[fault.series]?[fault.kind]?.overlaps(fault) != true
+            else { return false }
+            last[fault.series, default: [:]][fault.kind] = fault
+            return true
+        }
+    }
+}
+
+private struct EpisodesBySeries {
+    private let all: [Series: [AnomalyEpisode]]
+
+    init(_ episodes: [AnomalyEpisode]) {
+        all = Dictionary(grouping: episodes.sorted { $0.start < $1.start }, by: \.series)
+    }
+
+    func before(endOf episode: AnomalyEpisode) -> ArraySlice<AnomalyEpisode> {
+        let own = all[episode.series] ?? []
+        return own[..<own.partitionPoint { $0.start < episode.end ?? .distantFuture }]
+    }
+
+    /// A `for` that runs out between two readings has its record just before the first anomalous one, so any overlap counts.
+    func last(in episode: AnomalyEpisode) -> AnomalyEpisode? {
+        before(endOf: episode).reversed().prefix(while: episode.overlaps).first { $0.model == episode.model }
     }
 }

@@ -39,7 +39,7 @@ struct Archive: ArchiveService {
     let localClock: LocalClock
     private let clock = SystemClock()
 
-    /// The number of anomalous readings that `/anomalies` reads per requested episode.
+    /// The number of anomalous readings, and of owners' records, that `/anomalies` reads per requested episode.
     private static let anomalyRowsPerEpisode = 50
     private static let anomalyRowsMax = 50_000
     /// Maximum number of alarms searched for the episodes of one answer.
@@ -171,20 +171,14 @@ struct Archive: ArchiveService {
         rows.limit = min(
             query.limit.multipliedReportingOverflow(by: Self.anomalyRowsPerEpisode).partialValue, Self.anomalyRowsMax)
         let stands = try await unstruck(query)
-        let records = try await store.faults(query).filter { $0.kind != .anomaly || stands($0.series, $0.start) }
+        let records = try await store.faults(rows).filter { $0.kind != .anomaly || stands($0.series, $0.start) }
         let anomalous = ProvenRows.corrected(
             try await store.anomalies(rows).filter { stands($0.series, $0.time) }, by: records)
-        let episodes = ProvenRows.dated(AnomalyEpisode.joined(AnomalyEpisode.episodes(of: anomalous)), by: records)
+        let episodes = ProvenRows.dated(
+            AnomalyEpisode.joined(AnomalyEpisode.episodes(of: anomalous)), by: records, or: anomalous)
         let silences = try await store.silences(query)
         let incidents = try await IncidentMembers(reader: desk.both, now: clock.instant).incidents(query).map(\.episode)
-        // Most faults are also in the readings, and are listed once.
-        var others = Dictionary(grouping: episodes, by: \.series)
-        var faults: [AnomalyEpisode] = []
-        for fault in records.reversed()
-        where fault.ending == nil && others[fault.series]?.contains(where: fault.overlaps) != true {
-            others[fault.series, default: []].append(fault)
-            faults.append(fault)
-        }
+        let faults = ProvenRows.faults(records, besides: episodes)
         return await store.typed(
             AnomalyEpisode.newest(of: episodes + faults + incidents, silences, limit: query.limit, at: clock.instant))
     }

@@ -61,7 +61,20 @@ struct LateThawTests {
             series: late.series, time: late.start, value: 9, score: late.score, model: late.model, normalAfter: nil)
         let episodes = AnomalyEpisode.episodes(of: ProvenRows.corrected([row], by: [late, proven]))
         #expect(episodes.map(\.start) == [proven.start] && episodes.map(\.end) == [proven.end])
-        #expect(ProvenRows.dated(episodes, by: [proven]).map(\.limitSince) == [proven.limitSince])
+        #expect(ProvenRows.dated(episodes, by: [proven], or: [row]).map(\.limitSince) == [proven.limitSince])
+        #expect(ProvenRows.faults([late, proven], besides: episodes) == [])
+        #expect(ProvenRows.faults([late, proven], besides: []) == [proven])
+    }
+
+    @Test func withoutARecordABreachDatesFromItsFirstReading() {
+        let fault = thaw(of: "d", until: 0, isProven: false)
+        let rows = ([(3, 0.9, fault.model), (2, 0.8, fault.model), (1, 0.6, .none)] as [(Int64, Double, ModelID)]).map {
+            AnomalyRow(
+                series: fault.series, time: fault.start.advanced(byMicroseconds: $0), value: 9, score: $1, model: $2,
+                normalAfter: nil)
+        }
+        #expect(
+            ProvenRows.dated(AnomalyEpisode.episodes(of: rows), by: [], or: rows).map(\.limitSince) == [rows[1].time])
     }
 
     private func thaw(of device: String, until end: Double, isProven: Bool) -> AnomalyEpisode {
@@ -202,7 +215,7 @@ struct LateThawTests {
         }
         #expect(site.alarm?.id == silence.id && site.alarm?.alert.episode.end == times.end)
         let told = site.sender.answerPosts() + site.sender.answerPosts()
-        #expect(told.filter(\.key.event.isEnd).map { $0.has("end", times.start.description) } == [false])
+        #expect(told.filter(\.key.event.isEnd).map { BodyText($0.body).has("end", "\"\(times.start)\"") } == [false])
     }
 
     @Test mutating func liveReturnsAfterALateThawAllCount() {

@@ -80,6 +80,21 @@ extension Serial {
             #expect(try farm.list("/anomalies").count == 1)
         }
 
+        @Test func aShortListOfEpisodesHasTheTimesOfALongOne() async throws {
+            let farm = try await Farm()
+            try farm.ask("PUT", "/limits/thaw", #"{"type":"t","high":-15,"for":"5m"}"#)
+            for device in ["a", "b"] {
+                for (ago, value) in [(0.0, -20.0), (3_000, -20), (2_700, -8), (2_300, -5), (1_800, -20)] {
+                    try farm.send(device, value, ago: ago)
+                }
+            }
+            try farm.wait("equal lists") {
+                let (short, long) = (try farm.list("/anomalies?limit=2"), try farm.list("/anomalies?limit=100"))
+                return short.count == 2 && short.allSatisfy { $0["start"] as? String == $0["limit_since"] as? String }
+                    && short.map { $0["id"] as? String } == long.map { $0["id"] as? String }
+            }
+        }
+
         @Test func aFreezerThatIsWarmAgainAndAnAgentsBacklogAreTold() async throws {
             let farm = try await Farm()
             try farm.ask("PUT", "/limits/thaw", #"{"type":"t","high":-15,"for":"0s","priority":"high"}"#)
