@@ -95,6 +95,17 @@ extension Serial {
             }
         }
 
+        @Test func aLongEpisodeKeepsItsStartInAShortList() async throws {
+            let farm = try await Farm()
+            try farm.ask("PUT", "/limits/thaw", #"{"type":"t","high":-15,"for":"0s"}"#)
+            for _ in 0..<120 { try farm.send("freezer", -8) }
+            try farm.wait(for: "start", of: "freezer")
+            try farm.send("freezer", -20)
+            try farm.wait("the end") { try farm.list("/anomalies").first?["end"] is String }
+            let start = try #require(farm.list("/anomalies").first?["start"] as? String)
+            #expect(try farm.list("/anomalies?limit=1").first?["start"] as? String == start)
+        }
+
         @Test func aFreezerThatIsWarmAgainAndAnAgentsBacklogAreTold() async throws {
             let farm = try await Farm()
             try farm.ask("PUT", "/limits/thaw", #"{"type":"t","high":-15,"for":"0s","priority":"high"}"#)
