@@ -25,7 +25,7 @@ final class FakeNode: NodeStandIn {
         var outlines: [Series: [HistoryPoint]] = [:]
         /// The number of the first `history` call that fails with a store outage.
         var historyFailsFrom = Int.max
-        var anomalies: [AnomalyEpisode] = []
+        var (anomalies, anomaliesCutAfter) = ([AnomalyEpisode](), Int?.none)
         var anomalyQueries: [AnomalyQuery] = []
         var rows: [DeviceRow] = []
         var names = NameCatalogue().applying([])
@@ -178,10 +178,10 @@ final class FakeNode: NodeStandIn {
         return now.outlines[series]
     }
 
-    func anomalies(_ query: AnomalyQuery) async throws(StoreError) -> [AnomalyEpisode] {
+    func anomalies(_ query: AnomalyQuery) async throws(StoreError) -> (episodes: [AnomalyEpisode], cutAfter: Int?) {
         change { $0.anomalyQueries.append(query) }
         if let error = now.storeError { throw error }
-        return Array(now.anomalies.prefix(query.limit))
+        return (Array(now.anomalies.prefix(query.limit)), now.anomaliesCutAfter)
     }
 
     func devices(after: DeviceID?, limit: Int) async throws(StoreError) -> [DeviceRow] {

@@ -1,4 +1,5 @@
 import Foundation
+import HTTPServer
 import HTTPTypes
 import Ports
 import Telemetry
@@ -119,6 +120,14 @@ import Testing
         let list = try await answer(node, .get, "/anomalies").list
         #expect(list.map { $0["what"] as? String } == ["together", "far", "silence"])
         #expect(list.map { $0["alarm_id"] as? String } == [alarm.id.address, nil, nil])
+    }
+
+    @Test(arguments: ["/anomalies", "/anomalies?format=csv"])
+    func aSearchThatIsCutShortSaysSo(path: String) async throws {
+        let node = FakeNode()
+        #expect(try await answer(node, .get, path).headers[.truncated] == nil)
+        node.change { $0.anomaliesCutAfter = 7 }
+        #expect(try await answer(node, .get, path).headers[.truncated] == "7")
     }
 
     @Test func whatCannotBeDoneSaysWhy() async throws {

@@ -111,7 +111,7 @@ extension NodeTests {
                 return ear.heard.contains { $0.id == incident.id }
             }
             let query = AnomalyQuery(from: .epoch, to: .distantFuture, limit: 10)
-            #expect(try await node.archive.anomalies(query).map(\.id) == [incident.id])
+            #expect(try await node.archive.anomalies(query).episodes.map(\.id) == [incident.id])
             let now = node.receiptTime()
             let mute = Mute(
                 scope: .init(device: DeviceID("d")), since: now, until: now.advanced(byMicroseconds: 60_000_000),

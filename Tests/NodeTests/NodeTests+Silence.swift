@@ -24,19 +24,19 @@ extension NodeTests {
             let device = try #require(await node.readings.latest(Self.all).devices.first)
             #expect(device.isSilent && device.metrics.allSatisfy(\.isSilent))
 
-            try await seldom { try await !node.archive.anomalies(Self.always).isEmpty }
-            let stored = try await node.archive.anomalies(Self.always)
+            try await seldom { try await !node.archive.anomalies(Self.always).episodes.isEmpty }
+            let stored = try await node.archive.anomalies(Self.always).episodes
             #expect(stored.map(\.id) == [begun.id] && stored.map(\.end) == [nil])
             var other = Self.always
             other.metric = Metric(unchecked: "temperature")
-            #expect(try await node.archive.anomalies(other).isEmpty)
+            #expect(try await node.archive.anomalies(other).episodes.isEmpty)
 
             try await Self.say(["temperature"], 40, to: node)
             let again = try #require(await Self.metric("temperature", at: node)).time
             try await seldom { listener.heard.episodes.contains { $0.end != nil } }
             #expect(listener.heard.episodes.map(\.id) == [begun.id, begun.id])
             #expect(listener.heard.episodes.last?.end == again)
-            try await seldom { try await node.archive.anomalies(Self.always).first?.end == again }
+            try await seldom { try await node.archive.anomalies(Self.always).episodes.first?.end == again }
             #expect(await Self.metric("temperature", at: node)?.isSilent == false)
         }
         #expect(store.content.withLock { $0.silences.values.map(\.count) } == [1])

@@ -12,23 +12,9 @@ extension AnomalyEpisode {
     /// - Parameter rows: newest first.
     /// - Returns: the episodes, latest start first.
     package static func episodes(of rows: [AnomalyRow]) -> [AnomalyEpisode] {
-        var open: [Series: [AnomalyRow]] = [:]
-        var episodes: [AnomalyEpisode] = []
-        var sides: [Series: Finding.Side] = [:]
-        for row in rows.reversed() {
-            let side = row.limitSide
-            if let last = open[row.series]?.last, !continues(last, row) {
-                episodes.append(contentsOf: open.removeValue(forKey: row.series).map(episode) ?? [])
-                sides[row.series] = nil
-            } else if let side, let before = sides[row.series], side != before {
-                let ended = open.removeValue(forKey: row.series).map(episode) ?? []
-                episodes.append(contentsOf: ended.map { $0.with(end: row.time) })
-            }
-            if let side { sides[row.series] = side }
-            open[row.series, default: []].append(row)
+        RowRun.merged(rows.reversed().lazy.map(RowRun.init)).map(\.episode).sorted {
+            ($1.start, $1.id) < ($0.start, $0.id)
         }
-        for series in open.keys.sorted() { episodes.append(contentsOf: open[series].map(episode) ?? []) }
-        return episodes.sorted { ($1.start, $1.id) < ($0.start, $0.id) }
     }
 
     /// Merges episodes that recur soon after ending, as alarms do (docs/develop/decisions/0027).
@@ -47,29 +33,6 @@ extension AnomalyEpisode {
             }
         }
         return joined
-    }
-
-    private static func continues(_ last: AnomalyRow, _ next: AnomalyRow) -> Bool {
-        if let normal = last.normalAfter, normal < next.time { return false }
-        return next.time.microseconds(since: last.time) <= gapMax
-    }
-
-    private static func episode(_ rows: [AnomalyRow]) -> [AnomalyEpisode] {
-        guard let first = rows.first, let last = rows.last,
-            let peak = rows.max(by: { $0.score < $1.score })
-        else { return [] }
-        var episode = AnomalyEpisode(
-            id: .anomaly(of: first.series, from: first.time), kind: .anomaly,
-            series: first.series, start: first.time, peak: peak.time, end: last.normalAfter, score: peak.score,
-            value: peak.value, finding: finding(peak, rows.count), model: peak.model)
-        episode.hasSeveralReadings = rows.count > 1
-        return [episode]
-    }
-
-    private static func finding(_ peak: AnomalyRow, _ count: Int) -> Finding {
-        var finding = peak.verdict.finding
-        finding?.add(readings: count)
-        return finding ?? .unexplained(peak.value, by: peak.model, score: peak.score, readings: count)
     }
 }
 

@@ -24,10 +24,10 @@ async function newest(filter, before, limit) {
   // Entries that began before the period and lasted into it cannot be paged by the node, which needs `from` < `to`.
   const isEarlier = before !== undefined && filter.from !== undefined && before <= filter.from;
   const path = isEarlier ? pathOf({ ...filter, to: Number(filter.from) + 1 }, lengthMax(filter)) : pathOf({ ...filter, to: before ?? filter.to }, limit);
-  /** @type {HistoryEntry[]} */
-  const entries = filter.show === "events" ? await api.list(path, isEpisode) : await api.list(path, isAlarm);
-  const earlier = entries.filter((entry) => startOf(entry) < (before ?? Infinity));
-  return earlier.sort((one, other) => startOf(other) - startOf(one) || (one.id < other.id ? -1 : 1)).slice(0, limit);
+  /** @type {{ items: HistoryEntry[], isCut: boolean }} */
+  const { items, isCut } = filter.show === "events" ? await api.search(path, isEpisode) : await api.search(path, isAlarm);
+  const earlier = items.filter((entry) => startOf(entry) < (before ?? Infinity));
+  return { entries: earlier.sort((one, other) => startOf(other) - startOf(one) || (one.id < other.id ? -1 : 1)).slice(0, limit), isCut };
 }
 
 /**
@@ -36,16 +36,17 @@ async function newest(filter, before, limit) {
  * @returns {Promise<HistoryPage>}
  */
 export async function findPage(filter) {
-  let entries = await newest(filter, filter.before, PAGE_LENGTH + 1);
-  if (entries.length === 0) return { entries };
+  const { entries: first, isCut } = await newest(filter, filter.before, PAGE_LENGTH + 1);
+  let entries = first;
+  if (entries.length === 0) return { entries, isCut };
   const oldest = startOf(entries[entries.length - 1]);
   if (entries.length > PAGE_LENGTH) {
-    if (startOf(entries[0]) > oldest) return { entries: entries.filter((entry) => startOf(entry) > oldest), older: oldest + 1 };
-    entries = (await newest(filter, filter.before, lengthMax(filter))).filter((entry) => startOf(entry) >= oldest);
+    if (startOf(entries[0]) > oldest) return { entries: entries.filter((entry) => startOf(entry) > oldest), older: oldest + 1, isCut };
+    entries = (await newest(filter, filter.before, lengthMax(filter))).entries.filter((entry) => startOf(entry) >= oldest);
   }
   // A short answer does not prove the end: the node merges rows after it has applied the limit.
-  const hasOlder = (await newest(filter, oldest, PAGE_LENGTH)).length > 0;
-  return { entries, older: hasOlder ? oldest : undefined };
+  const hasOlder = (await newest(filter, oldest, PAGE_LENGTH)).entries.length > 0;
+  return { entries, older: hasOlder ? oldest : undefined, isCut };
 }
 
 /**

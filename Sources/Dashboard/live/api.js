@@ -63,8 +63,13 @@ async function failure(response) {
 
 /** @param {string} path @param {RequestOptions} [options] */
 export async function json(path, options) {
+  return parsed(await request(path, options));
+}
+
+/** @param {Response} response */
+async function parsed(response) {
   try {
-    return await (await request(path, options)).json();
+    return await response.json();
   } catch (error) {
     if (error instanceof SyntaxError) throw new Error(t("the node's answer is not to be understood"));
     throw error;
@@ -73,9 +78,18 @@ export async function json(path, options) {
 
 /** @template Item @param {string} path @param {(value: unknown) => value is Item} isSound */
 export async function list(path, isSound) {
-  const values = await json(path);
+  return (await search(path, isSound)).items;
+}
+
+/**
+ * A list, and whether the node has left part of its records unsearched.
+ * @template Item @param {string} path @param {(value: unknown) => value is Item} isSound
+ */
+export async function search(path, isSound) {
+  const response = await request(path);
+  const values = await parsed(response);
   if (!Array.isArray(values)) throw new Error(t("the node's answer is not to be understood"));
-  return values.filter(isSound);
+  return { items: values.filter(isSound), isCut: response.headers.has("X-Starling-Truncated") };
 }
 
 /** @param {Record<string, string | number | boolean | undefined>} parameters */

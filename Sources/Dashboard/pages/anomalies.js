@@ -114,9 +114,10 @@ export class AnomaliesPage {
 }
 
 /** @param {HistoryPage} page @param {HistoryFilter} filter */
-function summary({ entries, older }, { show, before }) {
+function summary({ entries, older, isCut }, { show, before }) {
   const found = counted(entries.length, show === "events" ? "event" : "alarm");
   const open = entries.filter((entry) => entry.end === null).length;
   const shown = before !== undefined ? t`${found} up to ${when(before)}` : older === undefined ? found : t`The newest ${found}`;
-  return open > 0 ? t`${shown}, ${count(open)} still going on` : shown;
+  const all = open > 0 ? t`${shown}, ${count(open)} still going on` : shown;
+  return isCut ? t`${all}. There are too many readings to search, so long events may have begun earlier. Search for one device.` : all;
 }

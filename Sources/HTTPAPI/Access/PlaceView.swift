@@ -122,10 +122,12 @@ final class PlaceView: NodeStandIn {
 
     // MARK: Alarms
 
-    func anomalies(_ query: AnomalyQuery) async throws(StoreError) -> [AnomalyEpisode] {
+    func anomalies(_ query: AnomalyQuery) async throws(StoreError) -> (episodes: [AnomalyEpisode], cutAfter: Int?) {
         var query = query
         query.among = query.among ?? selection
-        return query.among?.isEmpty == true ? [] : try await node.archive.anomalies(query).filter { has($0) }
+        guard query.among?.isEmpty != true else { return ([], nil) }
+        let (episodes, cutAfter) = try await node.archive.anomalies(query)
+        return (episodes.filter { has($0) }, cutAfter)
     }
 
     func linked(_ episodes: [AnomalyEpisode]) async -> [AnomalyEpisode] { await node.archive.linked(episodes) }

@@ -15,10 +15,18 @@ extension Handlers {
             limit: try parameters.integer("limit", in: 1...HTTPLimits.anomaliesMax) ?? HTTPLimits.anomaliesDefault)
         let (names, wantsCSV) = (node.names, try call.wantsCSV())
         query.among = try await selection(parameters, names: names)
-        let episodes = try await asking { () async throws(StoreError) in try await node.archive.anomalies(query) }
-        if wantsCSV { return Answer(csvOf: episodes, names: names) }
-        var json = JSONWriter(capacity: 256 + episodes.count * 320)
-        json.array(await node.archive.linked(episodes)) { $0.write($1, names: names) }
-        return Answer(json: json, headers: [.cacheControl: "no-store"])
+        let (episodes, cutAfter) = try await asking { () async throws(StoreError) in
+            try await node.archive.anomalies(query)
+        }
+        var answer: Answer
+        if wantsCSV {
+            answer = Answer(csvOf: episodes, names: names)
+        } else {
+            var json = JSONWriter(capacity: 256 + episodes.count * 320)
+            json.array(await node.archive.linked(episodes)) { $0.write($1, names: names) }
+            answer = Answer(json: json, headers: [.cacheControl: "no-store"])
+        }
+        answer.headers[.truncated] = cutAfter.map { "\($0)" }
+        return answer
     }
 }

@@ -39,10 +39,6 @@ struct Archive: ArchiveService {
     let localClock: LocalClock
     private let clock = SystemClock()
 
-    /// The number of anomalous readings, and of owners' records, that `/anomalies` first reads per requested episode.
-    private static let anomalyRowsPerEpisode = 50
-    private static let anomalyRowsGrowth = 8
-    private static let anomalyRowsMax = 50_000
     /// Maximum number of alarms searched for the episodes of one answer.
     private static let linkedAlarmsMax = 10_000
 
@@ -167,35 +163,14 @@ struct Archive: ArchiveService {
         return usual
     }
 
-    func anomalies(_ query: AnomalyQuery) async throws(StoreError) -> [AnomalyEpisode] {
-        var rows = query
-        rows.limit = min(
-            query.limit.multipliedReportingOverflow(by: Self.anomalyRowsPerEpisode).partialValue, Self.anomalyRowsMax)
-        while true {
-            let read = try await store.anomalies(rows)
-            let listed = try await episodes(in: read, rows, query)
-            // A long episode fills the rows alone. It would then seem to begin later, and to have none before it.
-            guard read.count >= max(1, rows.limit), rows.limit < Self.anomalyRowsMax,
-                listed.count < query.limit || listed.contains(where: { $0.start <= read[read.count / 2].time })
-            else { return listed }
-            rows.limit = min(rows.limit * Self.anomalyRowsGrowth, Self.anomalyRowsMax)
-        }
-    }
-
-    private func episodes(in read: [AnomalyRow], _ rows: AnomalyQuery, _ query: AnomalyQuery) async throws(StoreError)
-        -> [AnomalyEpisode]
-    {
-        let stands = try await unstruck(query)
-        let records = try await store.faults(rows).filter { $0.kind != .anomaly || stands($0.series, $0.start) }
-        let anomalous = ProvenRows.corrected(
-            read.filter { stands($0.series, $0.time) }, by: records)
-        let episodes = ProvenRows.dated(
-            AnomalyEpisode.joined(AnomalyEpisode.episodes(of: anomalous)), by: records, or: anomalous)
+    func anomalies(_ query: AnomalyQuery) async throws(StoreError) -> (episodes: [AnomalyEpisode], cutAfter: Int?) {
+        let source = EpisodeSearch.Source(rows: store.anomalies, records: store.faults)
+        var search = EpisodeSearch(query, in: source, stands: try await unstruck(query))
+        let (episodes, cutAfter) = try await search.run()
         let silences = try await store.silences(query)
         let incidents = try await IncidentMembers(reader: desk.both, now: clock.instant).incidents(query).map(\.episode)
-        let faults = ProvenRows.faults(records, besides: episodes)
-        return await store.typed(
-            AnomalyEpisode.newest(of: episodes + faults + incidents, silences, limit: query.limit, at: clock.instant))
+        let newest = AnomalyEpisode.newest(of: episodes + incidents, silences, limit: query.limit, at: clock.instant)
+        return (await store.typed(newest), cutAfter)
     }
 
     func linked(_ episodes: [AnomalyEpisode]) async -> [AnomalyEpisode] {

@@ -76,7 +76,8 @@ package protocol ArchiveService: Sendable {
     var localClock: LocalClock { get }
 
     /// Episodes that overlap the range, newest first.
-    func anomalies(_ query: AnomalyQuery) async throws(StoreError) -> [AnomalyEpisode]
+    /// - Returns: Also the number of readings that were searched, if older ones may add episodes or move their starts.
+    func anomalies(_ query: AnomalyQuery) async throws(StoreError) -> (episodes: [AnomalyEpisode], cutAfter: Int?)
 
     /// Adds `alarm` to the episodes that belong to one, as far as the store answers.
     func linked(_ episodes: [AnomalyEpisode]) async -> [AnomalyEpisode]

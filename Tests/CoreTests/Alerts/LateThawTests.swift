@@ -59,11 +59,12 @@ struct LateThawTests {
         let (late, proven) = (thaw(of: "d", until: 0, isProven: false), thaw(of: "d", until: -400, isProven: true))
         let row = AnomalyRow(
             series: late.series, time: late.start, value: 9, score: late.score, model: late.model, normalAfter: nil)
-        let episodes = AnomalyEpisode.episodes(of: ProvenRows.corrected([row], by: [late, proven]))
-        #expect(episodes.map(\.start) == [proven.start] && episodes.map(\.end) == [proven.end])
-        #expect(ProvenRows.dated(episodes, by: [proven], or: [row]).map(\.limitSince) == [proven.limitSince])
-        #expect(ProvenRows.faults([late, proven], besides: episodes) == [])
-        #expect(ProvenRows.faults([late, proven], besides: []) == [proven])
+        for rows in [[row], []] {
+            let found = episodes(of: rows, [late, proven])
+            #expect(found.map(\.start) == [proven.start] && found.map(\.end) == [proven.end])
+            #expect(episodes(of: rows, [proven]).map(\.limitSince) == [proven.limitSince])
+        }
+        #expect(episodes(of: [], [late]) == [late])
     }
 
     @Test func withoutARecordABreachDatesFromItsFirstReading() {
@@ -73,8 +74,14 @@ struct LateThawTests {
                 series: fault.series, time: fault.start.advanced(byMicroseconds: $0), value: 9, score: $1, model: $2,
                 normalAfter: nil)
         }
-        #expect(
-            ProvenRows.dated(AnomalyEpisode.episodes(of: rows), by: [], or: rows).map(\.limitSince) == [rows[1].time])
+        #expect(episodes(of: rows, []).map(\.limitSince) == [rows[1].time])
+    }
+
+    private func episodes(of rows: [AnomalyRow], _ records: [AnomalyEpisode]) -> [AnomalyEpisode] {
+        var pages = EpisodePages()
+        pages.records = records
+        pages.take(rows, within: .distantPast..<(.distantFuture))
+        return pages.episodes
     }
 
     private func thaw(of device: String, until end: Double, isProven: Bool) -> AnomalyEpisode {
@@ -206,16 +213,18 @@ struct LateThawTests {
             id: .silence(of: times.series, from: times.start), kind: .silence, series: times.series, start: times.start,
             peak: times.start,
             end: nil, score: 0.5, value: 4, finding: .silence(since: times.start), model: .none)
+        var cancelledAt = Instant.epoch
         for end in [nil, times.start, times.end, times.end] {
             site.sender.answerLook()
             site.sender.wait(31)
+            if end == times.start { cancelledAt = site.sender.time }
             site.sender.answerLook { $0.episodes = [silence.with(end: end)] }
             site.sender.wait(3)
             site.store()
         }
         #expect(site.alarm?.id == silence.id && site.alarm?.alert.episode.end == times.end)
         let told = site.sender.answerPosts() + site.sender.answerPosts()
-        #expect(told.filter(\.key.event.isEnd).map { BodyText($0.body).has("end", "\"\(times.start)\"") } == [false])
+        #expect(told.filter(\.key.event.isEnd).map { BodyText($0.body).has("end", "\"\(cancelledAt)\"") } == [true])
     }
 
     @Test mutating func liveReturnsAfterALateThawAllCount() {

@@ -5,7 +5,7 @@ type Period = { from?: number; to?: number };
 type HistoryFilter = Period & { show: string; q: string; place: string; before?: number };
 type HistoryEntry = Alarm | Episode;
 /** `older` is the `before` of the next page, if there is one. */
-type HistoryPage = { entries: HistoryEntry[]; older?: number };
+type HistoryPage = { entries: HistoryEntry[]; older?: number; isCut: boolean };
 
 type SheetError = { line?: number; field?: string; reason?: string };
 type SheetReport = { devices: number; metrics: number; unknown?: string[]; ignored_columns?: string[]; preview?: NamedDevice[] };

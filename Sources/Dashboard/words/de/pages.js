@@ -20,6 +20,7 @@ export const pages = {
   "event": "Ereignis",
   "events": "Ereignisse",
   "{} up to {}": "{} bis {}",
+  "{}. There are too many readings to search, so long events may have begun earlier. Search for one device.": "{}. Es sind zu viele Messwerte für eine Suche, daher können lange Ereignisse früher begonnen haben. Suchen Sie nach einem Gerät.",
   "The newest {}": "Die neuesten {}",
   "{}, {} still going on": "{}, {} noch aktiv",
   "confirmed to the sender": "dem Sender bestätigt",

@@ -1,14 +1,43 @@
 package import Ports
-import Telemetry
+package import Telemetry
 
-/// Corrects the anomalous readings of late faults, whose verdicts were given without their neighbours.
-package enum ProvenRows {
+/// Makes episodes of anomalous readings that come in pages, newest first, and of the owners' records.
+package struct EpisodePages {
+    /// They must reach as far back as the next page.
+    package var records: [AnomalyEpisode] = []
+    private var runs: [RowRun] = []
+    /// The same for the readings that break a limit, by the limit's model.
+    private var breaches: [ModelID: [RowRun]] = [:]
+
+    package init() {}
+
+    /// The memory in use grows with this number.
+    package var runsCount: Int { runs.count }
+
+    /// - Parameters:
+    ///   - rows: Newest first.
+    ///   - span: The times that the page covers in full. It ends where the page before begins.
+    package mutating func take(_ rows: [AnomalyRow], within span: Range<Instant>) {
+        let own = corrected(rows).reversed().filter { span.contains($0.time) }
+        runs = RowRun.merged(own.map(RowRun.init) + runs)
+        for (model, rows) in Dictionary(grouping: own, by: \.model) where rows[0].verdict.priority != nil {
+            breaches[model] = RowRun.merged(rows.map(RowRun.init) + breaches[model, default: []])
+        }
+    }
+
+    /// Latest start first.
+    package var episodes: [AnomalyEpisode] {
+        let found = dated(AnomalyEpisode.joined(runs.map(\.episode)))
+        return (found + faults(besides: found)).sorted { ($1.start, $1.id) < ($0.start, $0.id) }
+    }
+
+    /// The verdicts on a late fault's readings were given without their neighbours.
     /// - Returns: The rows with the ends and the readings that the owners have proved, newest first.
-    package static func corrected(_ rows: [AnomalyRow], by faults: [AnomalyEpisode]) -> [AnomalyRow] {
-        guard faults.contains(where: { $0.provenEnd != nil }) else { return rows }
+    private func corrected(_ rows: [AnomalyRow]) -> [AnomalyRow] {
+        guard records.contains(where: { $0.provenEnd != nil }) else { return rows }
         let known = Set(rows.map { Reading(series: $0.series, time: $0.time, value: $0.value) })
         var (all, starts) = (rows, [Series: [Instant: Instant]]())
-        for one in faults {
+        for one in records {
             guard let end = one.provenEnd, let since = one.limitSince else { continue }
             starts[one.series, default: [:]].merge([end: since], uniquingKeysWith: min)
             guard !known.contains(Reading(series: one.series, time: one.start, value: one.value)) else { continue }
@@ -17,9 +46,9 @@ package enum ProvenRows {
                     series: one.series, time: one.start, value: one.value, score: one.score, model: one.model,
                     normalAfter: end, reason: one.reason))
         }
-        let breaches = starts.mapValues { $0.map { (end: $0.key, since: $0.value) }.sorted { $0.end < $1.end } }
+        let proven = starts.mapValues { $0.map { (end: $0.key, since: $0.value) }.sorted { $0.end < $1.end } }
         for (index, row) in all.enumerated() {
-            guard let own = breaches[row.series], let next = own[own.partitionPoint { $0.end <= row.time }...].first,
+            guard let own = proven[row.series], let next = own[own.partitionPoint { $0.end <= row.time }...].first,
                 next.since <= row.time
             else { continue }
             all[index].normalAfter = next.end
@@ -29,22 +58,19 @@ package enum ProvenRows {
 
     /// Gives each episode the `limitSince` of its last record. No verdict shows when a `for` began, so the first reading of
     /// the last breach stands in for a record that is older than the range or than its retention.
-    /// - Parameter rows: Newest first.
-    package static func dated(_ episodes: [AnomalyEpisode], by faults: [AnomalyEpisode], or rows: [AnomalyRow])
-        -> [AnomalyEpisode]
-    {
-        let records = EpisodesBySeries(faults.filter { $0.limitSince != nil })
-        let breaking = Dictionary(grouping: rows.filter { $0.verdict.priority != nil }, by: \.model)
-        let breaches = EpisodesBySeries(breaking.values.flatMap { AnomalyEpisode.episodes(of: $0) })
+    private func dated(_ episodes: [AnomalyEpisode]) -> [AnomalyEpisode] {
+        let recorded = EpisodesBySeries(records.filter { $0.limitSince != nil })
+        lazy var shown = EpisodesBySeries(breaches.values.joined().map(\.episode))
         return episodes.map { episode in
+            guard episode.isWatchedFault else { return episode }
             var dated = episode
-            dated.limitSince = records.last(in: episode)?.limitSince ?? breaches.last(in: episode)?.start
+            dated.limitSince = recorded.last(in: episode)?.limitSince ?? shown.last(in: episode)?.start
             return dated
         }
     }
 
-    /// The faults that no episode shows, each once.
-    package static func faults(_ records: [AnomalyEpisode], besides episodes: [AnomalyEpisode]) -> [AnomalyEpisode] {
+    /// The recorded faults that no episode shows, each once.
+    private func faults(besides episodes: [AnomalyEpisode]) -> [AnomalyEpisode] {
         let shown = EpisodesBySeries(episodes)
         var last: [Series: [AnomalyEpisode.Kind: AnomalyEpisode]] = [:]
         return records.sorted { $0.start < $1.start }.filter { fault in
