@@ -58,21 +58,15 @@ struct AlarmActions: ActionService {
         }
         if let shown = try await joined(known) {
             act = AlarmAct(kind, by: name, at: act.at, note: note)
-            if shown.isOver, shown.alert.episode.isWatchedFault, kind == .acknowledge || kind == .unacknowledge {
-                // Late readings may yet part these rows, so each gets the act. The list shows acts of one id once.
-                act.id = .random(in: .min ... .max)
-                for twin in shown.twins { _ = try await desk.act(act, on: twin) }
-            } else if !shown.isOver || !shown.alert.episode.isWatchedFault {
-                _ = try await desk.record(AlertChange(alerts: [shown.alert]), at: clock.instant)
-                known.alert = shown.alert
-            }
+            // The list shows acts of one id once.
+            (act.id, act.shown, known) = (.random(in: .min ... .max), shown.alert, shown)
         }
-        guard let lesson = kind.lesson else { return try await desk.act(act, on: alarm) }
+        guard let lesson = kind.lesson else { return try await keep(act, on: known) }
         if let reason = known.refusal(of: lesson) { return .refused(reason) }
         guard desk.hasStore else { throw StoreError(.unavailable, "the store does not answer: try again later") }
         // Update the owner first, so that only actions that took effect are stored.
         switch try await teach(lesson, about: known.alert) {
-        case .done: return try await desk.act(act, on: alarm)
+        case .done: return try await keep(act, on: known)
         case .nothing
         where lesson == .accept && known.alert.what == .together && known.alert.episode.finding.kind != .context:
             return .refused("this alarm concerns the whole device: relearn the device, or shelve the alarm")
@@ -80,6 +74,14 @@ struct AlarmActions: ActionService {
             return .refused("the device is back to normal: there is nothing to accept")
         case .nothing: return .refused("this alarm was not accepted in the last 30 days")
         }
+    }
+
+    /// Late readings may yet part the rows of an alarm, so each gets the act.
+    private func keep(_ act: AlarmAct, on alarm: Alarm) async throws(StoreError) -> AlarmAnswer {
+        for twin in alarm.twins { _ = try await desk.act(act, on: twin) }
+        let answer = try await desk.act(act, on: alarm.id)
+        guard case .done(let row) = answer, !alarm.twins.isEmpty else { return answer }
+        return .done(try await joined(row) ?? row)
     }
 
     /// What the operator has seen, if the list joins several rows of one alarm, as those of two senders.

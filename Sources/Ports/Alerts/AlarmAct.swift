@@ -54,6 +54,8 @@ package struct AlarmAct: Hashable, Sendable {
     package let rev: Int64?
     /// A random number. With it, an action counts once even if both the store and a node apply it.
     package var id: Int64?
+    /// What the operator has seen, if the list joins several rows into one alarm. Each of them gets the action.
+    package var shown: Alert?
 
     package static let noteBytesMax = 1_024
     /// The maximum and default shelving durations, in microseconds.
@@ -119,7 +121,8 @@ extension Alarm {
     package func after(_ act: AlarmAct) -> AlarmAnswer {
         if acts.contains(where: { $0.id == act.id }) { return .done(self) }
         if let rev = act.rev, rev != self.rev { return .changed(self) }
-        let holding = acknowledgement(at: act.at)
+        let alert = act.shown ?? alert
+        let holding = Alarm(alert, acknowledgement: acknowledgement).acknowledgement(at: act.at)
         switch act.kind {
         case .acknowledge where holding != nil:
             let since = history.drop { $0.seen.at != holding?.at }.filter { !$0.kind.isOfShelving }

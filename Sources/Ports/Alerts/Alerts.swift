@@ -70,6 +70,8 @@ package struct Alert: Hashable, Sendable {
     }
 
     package var id: AlertID { episode.id }
+    /// Whether this is a silence without a length, which a late reading has cancelled.
+    package var isVoid: Bool { episode.end == through }
 }
 
 /// Alerts and their deliveries, stored in one transaction.

@@ -1,4 +1,5 @@
 import Alerting
+import Core
 import Logging
 import Pipeline
 import PlantKit
@@ -105,6 +106,32 @@ extension NodeTests.Receiver {
                 #expect(Set(stored.map(\.alert.episode.value)) == [9, 90])
                 #expect(Alarm.listed(stored, []).map { $0.acknowledgement(at: now) != nil } == [kind == .acknowledge])
             }
+        }
+    }
+
+    @Test func seeingAnEndedRowAndAnActiveOneAsOneRingsNoPhone() async throws {
+        let phone = NodeTests.Receiver()
+        try await run(in: try TemporaryFolder(), telling: phone) { node in
+            try await setLimit(on: node)
+            try await warm("tank", on: node) { !phone.ids(of: "tank").isEmpty }
+            let active = try #require(try await alarmsOfTank(on: node).first).alert
+            let (series, start) = (active.episode.series, active.episode.start.advanced(byMicroseconds: -600_000_000))
+            let end = start.advanced(byMicroseconds: 60_000_000)
+            var earlier = active
+            earlier.episode = active.episode.with(id: .anomaly(of: series, from: start), start: start, end: end)
+            earlier.through = start
+            _ = try await (node.actions as? AlarmActions)?.desk.record(AlertChange(alerts: [earlier]), at: end)
+            guard
+                case .done(let seen) = try await node.actions.act(
+                    .acknowledge, on: earlier.id, by: "anna", note: "", rev: nil)
+            else { return #expect(Bool(false), "the act is refused") }
+            #expect(seen.id == earlier.id && seen.state(at: SystemClock().instant) == .acknowledged)
+            let rows = try await store.alarms(AlarmQuery(device: series.device, limit: 9))
+            #expect(
+                rows.filter { !$0.isOver }.map(\.id) == [active.id] && rows.allSatisfy { $0.acknowledgement != nil })
+            // Once a later alarm is told, the sender has dealt with the tank.
+            try await warm("well", on: node) { !phone.ids(of: "well").isEmpty }
+            #expect(phone.ids(of: "tank") == [active.id])
         }
     }
 
