@@ -5,6 +5,9 @@ import Telemetry
 /// What only an owner can tell of the reading that follows an anomaly: that it ends the alarm without a recovery, or
 /// shows a further fault (docs/develop/decisions/0067).
 struct AlarmTurn {
+    /// In microseconds.
+    private static let nextReadingAwaitedFor: Int64 = 600_000_000
+
     private let series: Series
     private let value: Double
     private let last: (time: Instant, value: Double, verdict: Verdict)
@@ -32,8 +35,7 @@ struct AlarmTurn {
         guard verdict.result == .anomaly else {
             var end = fault(last.value, at: last.time, last.verdict)
             end = end.with(id: end.id.with("end"), end: nil)
-            // The former bound decides. A state from the store has no finding, and so no bound.
-            end.ending = end.finding.isBroken(by: reading.value).map { $0 ? .unwatched : .recovered } ?? supposed
+            end.ending = ending(by: reading.value)
             // `SlotCore.Open.settled` decides on the alarm of a whole device.
             if end.ending != .recovered || end.model.name == DevicePanel.model.name { faults.append(end) }
             return
@@ -45,6 +47,20 @@ struct AlarmTurn {
             faults.append(new)
         }
         faults[faults.count - 1].isFurther = true
+    }
+
+    /// The former bound decides. A state from the store has no finding, and so no bound.
+    private func ending(by value: Double) -> Ending {
+        last.verdict.finding?.isBroken(by: value).map { $0 ? .unwatched : .recovered } ?? supposed
+    }
+
+    /// Whether a value that breaks no limit ends the alarm of one although the detector objects: the limit is gone, or the
+    /// value is usual and its sensor may not send another soon.
+    func endsLimit(by value: Double, in state: SeriesState) -> Bool {
+        guard last.verdict.priority != nil, !state.limits.isBreached else { return false }
+        let isSoonBack = state.rhythm.isRegular && state.rhythm.interval < Self.nextReadingAwaitedFor
+        return ending(by: value) == .unwatched
+            || (!isSoonBack && state.detector.usualValues.contains { $0.contains(value) })
     }
 
     /// Resets a detector that has learned a broken limit as usual. It would take the repair for a fault, and keep the

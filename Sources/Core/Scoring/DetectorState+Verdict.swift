@@ -11,6 +11,18 @@ extension DetectorState {
         return Verdict(result: .learning, score: 0, model: .none, isLate: verdict.isLate)
     }
 
+    /// The detector gives all late readings outside the usual range one score. Their distance from the usual orders them, so that their alarm
+    /// names the worst.
+    private func ranking(_ verdict: Verdict, of value: Double) -> Verdict {
+        let widths = abs(value - usualMean) / usualWidth
+        guard verdict.score == Detector.newsLine, widths.isFinite else { return verdict }
+        let score = verdict.score + (Detector.scoreMax - verdict.score) * widths / (widths + Self.halfwayWidths)
+        return Verdict(result: .anomaly, score: score, model: verdict.model, isLate: true).with(verdict.finding)
+    }
+
+    /// At a distance of so many usual ranges, the score goes half the way to the highest.
+    private static let halfwayWidths = 10.0
+
     /// Scores a reading with its metric's model. Without one, the rules judge it and it joins the first training set.
     /// - Parameter isLate: The reading is not newer than this state, and so teaches nothing.
     mutating func verdict(
@@ -23,14 +35,18 @@ extension DetectorState {
         }
         guard let model = models.rememberedModel(for: series.metric) else {
             if isLate {
-                return yielding(judgeUntrained(late: reading.value, at: reading.time), to: models.limits, of: series)
+                let verdict = ranking(judgeUntrained(late: reading.value, at: reading.time), of: reading.value)
+                return yielding(verdict, to: models.limits, of: series)
             }
             let (verdict, sample) = judgeUntrained(
                 reading.value, at: reading.time, isInvalid: isInvalid, isHistory: reading.isHistory)
             if let sample { _ = models.observe(sample, at: reading.time, series: series) }
             return yielding(verdict, to: models.limits, of: series)
         }
-        if isLate { return model.verdict(model.assess(reading.value, at: reading.time, frozen: self), isLate: true) }
+        if isLate {
+            let found = model.assess(reading.value, at: reading.time, frozen: self)
+            return ranking(model.verdict(found, isLate: true), of: reading.value)
+        }
         // Passing the state copies it.
         if models.hasShadows {
             models.scoreInShadow(Reading(series: series, time: reading.time, value: reading.value), frozen: self)

@@ -6,7 +6,7 @@ import Telemetry
 /// them among their stored neighbours.
 struct LateRun: Hashable, Sendable {
     /// A lasting fault gets a further record after this many microseconds, which shows how far it reaches.
-    private static let recordEvery = AnomalyEpisode.sameWithin / 2
+    static let recordEvery = AnomalyEpisode.sameWithin / 2
 
     /// Within one of these, a shuffled upload needs only one record until the replay.
     private struct Stretch: Hashable, Sendable {

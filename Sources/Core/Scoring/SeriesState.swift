@@ -110,11 +110,6 @@ package struct SeriesState: Hashable, Sendable {
             if passesOver(late: verdict) { return Judged(verdict: verdict, isNewest: false) }
             let replaces = Replacement.isDue(for: reading, in: self)
             let shown = replaces ? nil : check(late: reading, verdict, of: series, models.limits, &watched, now)
-            // While a series learns, no `normal` verdict follows that would end the episode in the store.
-            if shown == nil, verdict.result == .anomaly, self.verdict.result == .learning, !replaces, !reading.isHistory
-            {
-                watched.faults.append(AnomalyEpisode(in: series, reading.value, at: reading.time, verdict))
-            }
             return Judged(verdict: shown ?? verdict, isNewest: false, isReplacement: replaces, watched: watched)
         }
         if reading.isHistory || _past.hasValue { followImport(&reading) }
@@ -130,10 +125,11 @@ package struct SeriesState: Hashable, Sendable {
             if broken.isNew, !reading.isHistory {
                 watched.faults.append(AnomalyEpisode(broken, in: series, measured.value, at: reading.time, verdict))
             }
-        } else if turn?.unlearn(&detector, verdict, models) == true || verdict.result == .learning,
+        } else if turn?.unlearn(&detector, verdict, models) == true || verdict.result == .learning
+            || (verdict.result == .anomaly && turn?.endsLimit(by: measured.value, in: self) == true),
             let model = modelToEnd(of: series, models.limits)
         {
-            // No model could return `normal` yet, so end the alarm here.
+            // No model would return `normal`, so end the alarm here.
             verdict = Verdict(result: .normal, score: 0, model: model, isLate: verdict.isLate)
         }
         turn?.record(verdict, on: measured, in: &watched.faults)

@@ -106,6 +106,11 @@ extension SlotCore {
         if judged.watched.due != nil || !judged.watched.faults.isEmpty {
             faults.take(open.settled(judged.watched, after: verdict, row))
         }
+        if verdict.isLate ? !arrival.isHistory : arrival.lag > ReadingBatch.historyAge,
+            let records = open.series[series]?.record(unpolled: arrival, of: series, verdict)
+        {
+            faults.take(SeriesState.Watched(faults: records))
+        }
         return verdict
     }
 
