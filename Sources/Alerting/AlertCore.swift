@@ -1,4 +1,4 @@
-package import Core
+import Core
 package import Detection
 package import Ports
 package import Telemetry
@@ -26,57 +26,6 @@ package import Telemetry
 /// 5. **Delivery follows state.** A target's last message comes to agree with the alarm (`DeliveryPlan`).
 /// 6. **Bounded memory**: see `AlertLimits`.
 package struct AlertCore: Hashable, Sendable {
-    package enum Event: Hashable, Sendable {
-        case tick
-        case sending(Bool)
-        /// An administrator has changed the receivers or their rules.
-        case receivers(Audience)
-        /// The live feed reported episodes that began, changed or ended.
-        case heard([AnomalyEpisode])
-        /// Owners have recorded how alarms go on. Send it before the episodes of the same readings.
-        case turned([AnomalyEpisode])
-        /// How the nodes are. Send it every few seconds.
-        case examined(FlockHealth)
-        /// The forecasts of all owners that answered. Send it every few seconds.
-        case foreseen([Forecast], isWhole: Bool)
-        /// The nodes' answers to `peerAlarms`. Send it every few seconds.
-        case compared([PeerAlarm], PeerGroup.Kind)
-        /// What a `Bulletin` has made.
-        case composed([AlertDelivery])
-        case looked(AlertPoll)
-        /// What the node's copy of the alarms has, while a poll fails or hangs. It has no episodes, and ends no poll.
-        case recalled(AlertPoll)
-        /// - Parameter activeDevices: the count according to the nodes.
-        case lookFailed(activeDevices: Int)
-        /// - Parameter fresh: the newly inserted deliveries.
-        case recorded(UInt64, fresh: Set<AlertDelivery.Key>)
-        /// The write failed, but may still have been committed.
-        case recordFailed(UInt64)
-        case posted(AlertDelivery.Key, PostAnswer)
-
-        var isAnswer: Bool { if case .posted = self { true } else { false } }
-    }
-
-    package enum Effect: Hashable, Sendable {
-        case look(AlertPoll.Request)
-        case record(UInt64, AlertChange)
-        case post(AlertDelivery)
-        case note(Note)
-    }
-
-    /// An event for logs and metrics.
-    package enum Note: Hashable, Sendable {
-        case told(Alert, AlertDelivery.Event)
-        case muted(Alert)
-        case grouped
-        /// The alarm is not sent, because another of its device speaks for it.
-        case joined(Alert)
-        case delivered(AlertDelivery.Key)
-        /// The attempt failed and will be retried.
-        case failed(AlertDelivery.Key, reason: String)
-        case gaveUp(AlertDelivery.Key, reason: String)
-    }
-
     package private(set) var isSender = false
     private var book: AlarmBook
     private var messenger: Messenger
@@ -84,6 +33,8 @@ package struct AlertCore: Hashable, Sendable {
     private var swings: [Series: AnomalyEpisode] = [:]
     private var watch = StoreWatch()
     private var reviewAt = Moment(microseconds: .min)
+    /// A device without a place has other receivers. They need not hear of its alarm if a poll shows it to be deleted.
+    private var hasLostPlace = false
 
     /// - Parameter seed: the random seed for this process run; different on every node.
     package init(settings: AlertSettings, seed: UInt64) {
@@ -100,7 +51,10 @@ package struct AlertCore: Hashable, Sendable {
     /// The names for messages and for the filter. The driver keeps them current.
     package var names: NameCatalogue {
         get { book.context.names }
-        set { book.context.names = newValue }
+        set {
+            hasLostPlace =
+                exchange(&book.context.names, with: newValue).places.count > newValue.places.count || hasLostPlace
+        }
     }
     /// The value limits, which give a silence its priority. The driver keeps them current once it has the plant.
     package var valueLimits: LimitIndex {
@@ -167,6 +121,7 @@ package struct AlertCore: Hashable, Sendable {
     ///   - time: wall-clock time, for stored timestamps.
     package mutating func handle(_ event: Event, now: Moment, at time: Instant) -> [Effect] {
         var step = Step(moment: now, time: time)
+        if exchange(&hasLostPlace, with: false) { pollBeforeReview(step) }
         if !event.isAnswer { messenger.outbox.discardRankings() }
         if !swings.isEmpty {
             for fault in exchange(&swings, with: [:]).values.sorted(by: { $0.isBefore($1) }) {
@@ -281,7 +236,10 @@ package struct AlertCore: Hashable, Sendable {
     private mutating func take(_ audience: Audience, _ step: Step) {
         let isAdded = audience.targets.contains { new in !settings.targets.contains { $0.id == new.id } }
         settings.audience = audience
-        guard isAdded else { return }
+        if isAdded { pollBeforeReview(step) }
+    }
+
+    private mutating func pollBeforeReview(_ step: Step) {
         watch.hurry(at: step.moment)
         reviewAt = step.moment.advanced(byMicroseconds: limits.reviewEvery)
     }

@@ -36,7 +36,7 @@ struct AlarmBook: Hashable, Sendable {
             // A late reading ended the silence and the device is silent again: report it under a new id.
             let isNews =
                 source == .live || entries[last].touched < step.moment.advanced(byMicroseconds: -2 * limits.lookEvery)
-            guard entries[last].isVoid, episode.end == nil, isNews else { return }
+            guard entries[last].alert.isVoid, episode.end == nil, isNews else { return }
             let again = episode.with(id: episode.id.with(episode.peak.microseconds), end: nil)
             return begin(Alert(again, fate: .unwanted), source, &step)
         }
@@ -64,7 +64,7 @@ struct AlarmBook: Hashable, Sendable {
         (entry.episode, entry.isApart, entry.isFromStore) = (episode, isApart, source != .live)
         lines.explain(&entry)
         entry.alert.priority = max(new.priority, context.priority(of: entry, at: step.time))
-        if context.isPaused(entry.alert, at: step.time) {
+        if context.isPaused(entry.alert, at: step.time), !incidents.awaits(episode) {
             entry.fate = .muted
             lines.add(entry, limits, &step)
             if !resume(from: episode.start, in: line, &step) { step.store(muted: entry) }
@@ -142,15 +142,11 @@ struct AlarmBook: Hashable, Sendable {
     }
 
     /// Ends an alarm that no reading ends.
-    /// - Parameter closing: What released clients expect in its finding.
     mutating func end(
         _ entry: AlertEntry, at time: Instant, because why: Ending, saying closing: Finding.Closing? = nil,
         _ step: inout Step
     ) {
-        var episode = entry.episode.with(end: entry.end(notBefore: time))
-        episode.finding = episode.finding.closed(by: closing)
-        episode.ending = why == .recovered ? nil : why
-        hear(episode, .store, &step)
+        hear(entry.ended(at: time, because: why, saying: closing), .store, &step)
     }
 
     /// Takes up the stored alerts, which another sender may have written.
@@ -293,7 +289,9 @@ struct AlarmBook: Hashable, Sendable {
     /// Drops what ended too long ago for a poll to return it. The ends in the `closing` lines have yet to be told.
     mutating func forgetOver(closing: Set<AlertLine>, _ step: Step) {
         let old = step.moment.advanced(byMicroseconds: -2 * limits.lookBack - limits.sameWithin)
-        let (parts, pauses) = (parts, context.pauses)
-        lines.keep { !$0.isOver || $0.touched >= old || parts.awaitsLeader($0, closing: closing) || pauses.owes($0) }
+        lines.keep { [parts, pauses = context.pauses, incidents] in
+            !$0.isOver || $0.touched >= old || parts.awaitsLeader($0, closing: closing) || pauses.owes($0)
+                || incidents.isPolled($0)
+        }
     }
 }

@@ -62,9 +62,11 @@ struct AlarmContext: Hashable, Sendable {
     /// A node that has no plant yet must not take a limit for removed.
     func isUnguarded(_ series: Series) -> Bool { knowsLimits && valueLimits.limits(of: series).isEmpty }
 
-    func holdsLimits(_ row: LiveReading) -> Bool {
-        knowsLimits && !valueLimits.limits(of: row.series).areBroken(by: row.metric.value)
+    func holdsLimits(_ value: Double, of series: Series) -> Bool {
+        knowsLimits && !valueLimits.limits(of: series).areBroken(by: value)
     }
+
+    func holdsLimits(_ row: LiveReading) -> Bool { holdsLimits(row.metric.value, of: row.series) }
 
     /// Whether it breaks a limit, or is the silence of something that has one.
     func isWatched(_ episode: AnomalyEpisode) -> Bool {
@@ -83,7 +85,12 @@ struct AlarmContext: Hashable, Sendable {
         }
     }
 
-    func isDropped(_ line: AlertLine) -> Bool { line.kind == .anomaly && names.isDropped(line.series) }
+    /// Whether it is an anomaly of a dropped metric, or the silence of a spare that waits for its fitter. The old sensor
+    /// keeps the watch until then.
+    func isDropped(_ line: AlertLine) -> Bool {
+        guard line.kind == .silence else { return line.kind == .anomaly && names.isDropped(line.series) }
+        return names.fittings.move(of: line.series.device).map { $0.takenOver == nil } == true
+    }
 
     /// The priority that follows from the symptom and its duration.
     func priority(of entry: AlertEntry, at now: Instant) -> AlarmPriority {
@@ -93,7 +100,7 @@ struct AlarmContext: Hashable, Sendable {
         case .contact: return .medium
         case .far:
             // One reading proves little, however long until the next. A new series may just be in another state.
-            let lasted = (episode.end ?? now).microseconds(since: alert.through)
+            let lasted = (episode.end ?? now).microseconds(since: alert.times == 1 ? episode.start : alert.through)
             return lasted >= limits.farIsMediumAfter && entry.hasSeveralReadings && !episode.usual.isEmpty
                 ? .medium : .low
         case .silence:

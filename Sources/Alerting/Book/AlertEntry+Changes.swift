@@ -7,11 +7,14 @@ extension AlertEntry {
     /// Whether `new` starts soon after this alarm and is not much worse, or arrived late and ended soon before it.
     func isContinued(by new: AlertEntry, _ context: AlarmContext) -> Bool {
         let limits = context.limits
-        guard !isVoid, !new.isApart, episode.ending != .deleted else { return false }
+        guard !alert.isVoid, !new.isApart, episode.ending != .deleted else { return false }
         // Another sender has reported it in the meantime.
         if isOne(with: new) { return true }
         if isFar(from: new.episode, seenThrough: new.seenThrough) { return false }
         if let end = episode.end, new.episode.start >= end {
+            // The limit may have gone since the end.
+            let isWithin = !new.episode.isWatchedFault && context.holdsLimits(new.episode.value, of: episode.series)
+            if episode.isWatchedFault, episode.kind == .anomaly, isWithin { return false }
             return !episode.isOnOtherSide(of: new.episode) && new.episode.begins(within: limits.sameWithin, after: end)
                 && !new.episode.isMuchWorse(than: knownScore ?? episode.score, by: limits.worseBy)
                 && (!episode.isOtherFault(than: new.episode) || breaksMilderLimit(new.episode, context))
@@ -122,8 +125,7 @@ extension AlertEntry {
         // A fault in unscored readings has no end in the store, and becomes part of the alarm that follows it.
         let isMissed =
             mayRename && fate.written != nil && new.limitSince != nil && old.through <= step.time
-            && new.start < old.episode.start
-            && old.episode.start.microseconds(since: new.start) < limits.sameWithin
+            && mayBegin(with: new, limits)
         // An owner that has restarted repeats its last reading without the finding.
         let saysLess =
             new.score == old.episode.score && new.finding.limitID == nil && old.episode.finding.limitID != nil
@@ -188,7 +190,7 @@ extension AlertEntry {
     /// - Returns: Whether they are other times for the last breach of this alarm.
     mutating func correct(by fault: AnomalyEpisode, among line: [AlertEntry]) -> Bool {
         guard var end = fault.provenEnd, let old = episode.end, episode.ending == nil || episode.ending == .swung,
-            episode.isWatchedFault,
+            episode.isWatchedFault == fault.isWatchedFault,
             isSame(fault.with(start: fault.limitSince, end: end)), seenThrough < end,
             // A limit that was changed since says nothing about the past.
             fault.finding.limitID != episode.finding.limitID || fault.finding.bound == episode.finding.bound
@@ -201,7 +203,7 @@ extension AlertEntry {
             let isRest = next.end != nil && next.model == episode.model && !next.isOnOtherSide(of: episode)
             end = isRest && !isProven ? max(old, next.start.advanced(byMicroseconds: 1)) : old
         }
-        guard end <= old || !isProven else { return false }
+        guard end <= old || (!isProven && fault.isWatchedFault) else { return false }
         let since = fault.model == episode.model ? fault.limitSince : episode.limitSince
         provenEnd = end
         guard end != old || since != episode.limitSince else { return false }

@@ -28,8 +28,8 @@ enum FaultRecords {
     }
 
     /// Notes how far the readings of an alarm reach, and whether its end rests on part of an upload.
-    static func noteReach(of fault: AnomalyEpisode, _ book: inout AlarmBook, _ step: Step) {
-        guard fault.limitSince != nil, fault.start <= step.time else { return }
+    static func noteReach(of fault: AnomalyEpisode, _ book: inout AlarmBook, _ step: inout Step) {
+        guard fault.kind == .anomaly, fault.start <= step.time else { return }
         let (line, wait) = (
             AlertLine(fault), fault.provenEnd == nil ? book.limits.proofAwaitedFor : book.limits.feedLagMax
         )
@@ -41,6 +41,12 @@ enum FaultRecords {
                 guard isAllOver, $0.isFromStore, $0.alert.through < fault.end ?? .distantFuture else { return }
                 $0.settlesAt = max($0.settlesAt, $0.knownSince.advanced(byMicroseconds: wait))
             }
+        }
+        // A record has one reading, so only a second one shows that a far value has lasted.
+        for (index, var entry) in book.lines[line].enumerated()
+        where entry.alert.what == .far && !entry.hasSeveralReadings && entry.episode.start < entry.recordedThrough {
+            entry.hasSeveralReadings = true
+            book.keep(entry, at: index, &step)
         }
     }
 
@@ -67,7 +73,7 @@ enum FaultRecords {
     /// While parts of an upload are missing, two breaches may seem to be one, and one to be several.
     static func recount(by look: AlertPoll, _ book: inout AlarmBook, _ step: inout Step) {
         book.editIncidents { _, lines, _ in
-            for fault in look.faults where fault.provenEnd != nil { lines.note(proven: fault) }
+            for fault in look.faults where fault.provenEnd != nil && fault.isWatchedFault { lines.note(proven: fault) }
         }
         for line in Set(look.faults.map(AlertLine.init)).sorted()
         where !book.lines[line].contains(where: { $0.fate == .held }) {
@@ -139,10 +145,10 @@ enum FaultRecords {
     static func extendAlarm(backTo fault: AnomalyEpisode, _ book: inout AlarmBook, _ step: inout Step) {
         let line = AlertLine(fault)
         let met = book.lines[line].enumerated().filter { $1.isSame(fault) }
-        guard fault.limitSince != nil, fault.end ?? .distantFuture <= step.time,
+        guard fault.kind == .anomaly, fault.end ?? .distantFuture <= step.time,
             case (let index, var first)? = met.min(by: { $0.element.episode.isBefore($1.element.episode) }),
-            first.fate.written != nil || (first.incident != nil && first.isOver), fault.start < first.episode.start,
-            first.episode.start.microseconds(since: fault.start) < book.limits.sameWithin
+            first.fate.written != nil || (first.incident != nil && first.isOver),
+            first.mayBegin(with: fault, book.limits)
         else { return }
         first.episode = first.episode.with(start: fault.start, end: first.episode.end)
         book.keep(first, at: index, &step)

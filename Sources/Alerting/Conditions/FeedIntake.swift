@@ -85,8 +85,7 @@ enum FeedIntake {
             let isStale =
                 episode.peak < through && step.moment.microseconds(since: entry.knownSince) <= book.limits.standsFor
             guard step.time.microseconds(since: through) > book.limits.standsFor, !isStale else { continue }
-            let end = max(episode.start, episode.peak, through.advanced(byMicroseconds: 1))
-            book.hear(entry.episode.with(start: through, end: end), .live, &step)
+            book.hear(entry.occurrence(endedAt: max(episode.start, episode.peak)), .live, &step)
         }
     }
 
@@ -185,7 +184,7 @@ enum FeedIntake {
                     book.context.isWatched(entry.episode),
                     time > through || isBehind
                 else { return nil }
-                return entry.episode.with(start: through, end: entry.end(notBefore: time))
+                return entry.occurrence(endedAt: time)
             }
         }
     }

@@ -53,6 +53,10 @@ struct OwnersWord {
         return conditions.all[series]?.isBehind == true && row.verdict.result == .anomaly && row.time < end
     }
 
+    func isBreached(_ line: AlertLine) -> Bool {
+        line.kind == .anomaly && conditions.all[line.series]?.breachedSince != nil
+    }
+
     /// Whether a series is still silent since this very start, whatever reading seems to follow.
     func lasts(_ episode: AnomalyEpisode) -> Bool {
         guard episode.isSilenceOfSeries, let condition = conditions.all[episode.series] else { return false }
@@ -134,10 +138,19 @@ struct OwnersWord {
             && conditions.all[episode.series] == nil
     }
 
-    /// Whether the episode is no news, and seems to last only because its limit is gone, or its end came after the clock went back.
+    /// Whether the episode is no news, and seems to last only because its limit or its sensor is gone, or its end came after the clock went back.
     func isBygone(_ episode: AnomalyEpisode, isUntaken: Bool, in book: AlarmBook) -> Bool {
-        let follows = book.lines[AlertLine(episode)].contains { $0.isOver && $0.episode.start <= episode.start }
-        let isRepeat = episode.isWatchedFault && !isUntaken && follows
+        let before = book.lines[AlertLine(episode)].filter { $0.isOver && $0.episode.start <= episode.start }
+        let isRepeat = episode.isWatchedFault && !isUntaken && !before.isEmpty
+        if !isUntaken, episode.kind == .anomaly, episode.end == nil {
+            // No reading ends the last ones of a retired or replaced sensor, whose clock may be ahead.
+            let start = episode.start.advanced(byMicroseconds: -Alert.aheadMax)
+            if book.context.names.fittings.isOutdated(episode.series, heardAt: start)
+                || before.contains(where: { $0.episode.finding.isRetired && start <= $0.episode.end ?? start })
+            {
+                return true
+            }
+        }
         if isRepeat, episode.kind == .anomaly, episode.end == nil, book.context.isUnguarded(episode.series) {
             return true
         }
@@ -163,15 +176,20 @@ struct OwnersWord {
                 }
                 let row = condition.row.metric
                 let hasSwung = condition.isBehind && book.context.isOnOtherSide(row.value, of: entry.episode)
-                let isGone = hasSwung || isOver(entry, by: condition, book.context)
+                // An owner that has lost its state gives no `normal` verdict until it has learned anew.
+                let isForgotten =
+                    line.kind == .anomaly && !entry.episode.isWatchedFault && row.verdict.result == .learning
+                    && condition.row.isSignOfLife && row.time > entry.seenThrough
+                let isGone = hasSwung || isForgotten || isOver(entry, by: condition, book.context)
                 if isGone || entry.goneAt != nil {
                     book.mark(at: index, in: line) { $0.goneAt = isGone ? step.moment : nil }
                 }
                 guard isGone, let before = entry.goneAt, before >= entry.confirmed,
                     step.moment.microseconds(since: entry.confirmed) >= book.limits.standsFor
                 else { continue }
-                let end = entry.end(notBefore: row.time >= entry.alert.through ? row.time : step.time)
-                book.hear(entry.episode.with(start: entry.alert.through, end: end), .store, &step)
+                var ended = entry.occurrence(endedAt: row.time >= entry.alert.through ? row.time : step.time)
+                ended.ending = isForgotten ? .learned : nil
+                book.hear(ended, .store, &step)
             }
         }
     }

@@ -122,7 +122,7 @@ struct StoreIntake {
     private func giveLength(toCancelled silence: AnomalyEpisode, _ book: inout AlarmBook, _ step: inout Step) -> Bool {
         guard silence.kind == .silence, let end = silence.end, silence.start < end else { return false }
         let same = book.lines[AlertLine(silence)].enumerated().filter { $1.alert.through == silence.start }
-        guard case (let index, var entry)? = same.last, same.allSatisfy(\.element.isVoid) else { return false }
+        guard case (let index, var entry)? = same.last, same.allSatisfy(\.element.alert.isVoid) else { return false }
         entry.episode.end = end
         book.editIncidents { incidents, _, _ in incidents.correct(entry, from: silence.start) }
         book.keep(entry, at: index, &step)
@@ -178,7 +178,7 @@ struct StoreIntake {
             let dated = book.context.unpaused(fault, at: step.time)
             hear(dated, isUntaken: true, &book, &step)
             FaultRecords.extendAlarm(backTo: dated, &book, &step)
-            FaultRecords.noteReach(of: dated, &book, step)
+            FaultRecords.noteReach(of: dated, &book, &step)
             book.admit(dated, &step)
             FaultRecords.noteBeginning(of: fault, &book, &step)
             // A fault whose end is not stored yet only seems to reach into the later alarms of its series.
@@ -247,7 +247,8 @@ struct StoreIntake {
     {
         guard let index = book.lines[line].firstIndex(where: { isIt($0) && !$0.isOver }) else { return }
         let entry = book.lines[line, index]
-        let since = entry.missingSince ?? step.moment
+        // The alarm of a value that still holds may have returned at a time without a reading.
+        let since = word.isBreached(line) ? step.moment : entry.missingSince ?? step.moment
         book.mark(at: index, in: line) { $0.missingSince = since }
         let silent = max(since, watch.answersSince ?? step.moment).advanced(byMicroseconds: book.limits.goneAfter)
         guard silent <= step.moment else { return }

@@ -6,6 +6,9 @@ import Telemetry
 struct TroubleReports: ConditionSource {
     private typealias Observation = (trouble: Trouble, node: String)
 
+    /// Only the node that has such a trouble can see it.
+    private static let ownParts: [Trouble.Part?] = [.disk, .clock, .certificate, .backup, .scoring]
+
     private let health: FlockHealth
     private let observed: [Metric: [Observation]]
 
@@ -45,6 +48,9 @@ struct TroubleReports: ConditionSource {
         guard !same.contains(where: { $0.trouble.priority >= alert.priority }) else { return nil }
         let patience = scene.settings.limits.troubleEndsAfter
         guard isShownOver(alert) else { return isSeen ? Absence(.accepted, after: patience) : nil }
+        if health.left.contains(Self.observer(of: alert)), Self.ownParts.contains(alert.part) {
+            return Absence(.unwatched, after: patience)
+        }
         if alert.part == .receiver, alert.priority == .high, let name = alert.subject, name != Lane.quotaSubject,
             !scene.settings.targets.contains(where: { $0.name == name })
         {

@@ -92,7 +92,7 @@ package final class DeliveryPlan {
     private func hasMissedReturn(_ target: AlertTarget) -> Bool {
         if let fault, conversations[target.id]?.lacks(fault, limits) != false { return true }
         guard let deferred = alert.deferred, let last = conversations[target.id]?.messages.last else { return false }
-        return last.key.event.isEnd && last.created < deferred && deferred <= time
+        return last.key.event.isEnd && last.made < deferred && deferred <= time
     }
 
     private func start(_ occasion: Occasion, for target: AlertTarget) -> Owed {
@@ -203,16 +203,14 @@ package final class DeliveryPlan {
         let messages = conversations.values.flatMap(\.messages)
         let end = messages.filter(\.key.event.isEnd).max { $0.created < $1.created }
         let lastEnd = end?.created
-        // After the clock went back, `created` only keeps the order.
-        func made(_ message: AlertDelivery) -> Instant { min(message.created, message.tried ?? .distantFuture) }
         // A receiver that was not told of that end gets no message at the return.
         if let end,
             conversations.values.contains(where: {
                 $0.messages.last { $0.created <= end.created }?.key.event.isEnd == false
             })
         {
-            let behind = messages.filter { $0.created > end.created }.map(made).filter { $0 < made(end) }
-            return behind.min() ?? max(made(end), alert.through)
+            let behind = messages.filter { $0.created > end.created }.map(\.made).filter { $0 < end.made }
+            return behind.min() ?? max(end.made, alert.through)
         }
         let told = messages.filter {
             !$0.key.event.isEnd && $0.priority ?? alert.priority >= alert.priority
@@ -223,7 +221,7 @@ package final class DeliveryPlan {
             alert.cause == .silence ? alert.episode.peak : .distantPast)
         let others = settings.targets.filter { !settings.ruleIndex[$0].hasWait }
         let isAboutToBeTold = told.isEmpty && others.contains { if case .start = owed(to: $0) { true } else { false } }
-        guard let first = isAboutToBeTold ? time : told.map(made).min() else { return start }
+        guard let first = isAboutToBeTold ? time : told.map(\.made).min() else { return start }
         // A wait does not begin anew when another receiver comes on duty.
         let hasBegun =
             (0..<wait).contains(first.microseconds(since: start))

@@ -113,8 +113,7 @@ struct Messenger: Hashable, Sendable {
             entry.isOver
             && book.lines[line].contains { $0.fate == .held || (!$0.isOver && $0.episode.id == entry.episode.id) }
         let waits = newest[line.series].map { entry.isBelied(by: $0.row, heard: $0.at, book.context, step) } == true
-        let twin = others.first(where: entry.repeats)?.episode.id
-        for (target, delay) in tellStarts(plan, of: entry.written(.told), twin: twin, book, &step) {
+        for (target, delay) in tellStarts(plan, of: entry.written(.told), book, &step) {
             let mayReturn = waits || (mayGoOn && (delay > 0 || line.kind == .silence))
             let left = entry.rest(ofOffDelay: delay, step)
             if isReplaced || (left <= 0 && !mayReturn) {
@@ -175,11 +174,8 @@ struct Messenger: Hashable, Sendable {
     }
 
     /// - Parameter stored: The alert as it is stored. The plan's may describe a later reading.
-    /// - Parameter twin: Another row of the same occurrence. A target that has its start needs no second one.
     /// - Returns: The targets that are owed the alarm's end, each with its off-delay.
-    private mutating func tellStarts(
-        _ plan: DeliveryPlan, of stored: Alert, twin: AlertID? = nil, _ book: AlarmBook, _ step: inout Step
-    )
+    private mutating func tellStarts(_ plan: DeliveryPlan, of stored: Alert, _ book: AlarmBook, _ step: inout Step)
         -> [(AlertTarget, Int64)]
     {
         var ends: [(AlertTarget, Int64)] = []
@@ -194,7 +190,6 @@ struct Messenger: Hashable, Sendable {
             if conversation.firstPending != nil { outbox.conversations.note(stored, for: target.id) }
             switch plan.owed(to: target) {
             case .start(let occasion):
-                if let twin, !conversation.isOpen, outbox.conversations[twin][target.id]?.isOpen == true { continue }
                 // A message that was dropped for lack of room would only push out another.
                 guard conversation.messages.last?.state != .givenUp || outbox.count < book.limits.outboxMax / 2 else {
                     continue
@@ -218,12 +213,8 @@ struct Messenger: Hashable, Sendable {
         let isPlain = alert.times == 1 || alert.priority == .low
         let named: AlertDelivery.Event = isPlain ? .end : alert.priority == .high ? .endOfHigh : .endOfMedium
         outbox.writes.add(alert, book.limits)
-        var shown = alert
-        // See `CancelledSilences`. The message cannot wait for the newer reading that gives the row its end.
-        if alert.episode.kind == .silence, alert.episode.end == alert.through {
-            shown.episode.end = max(alert.through, step.time)
-        }
-        queue(shown, outbox.takeEvent(preferring: named, of: alert, to: target), on: nil, to: target, book, &step)
+        let event = outbox.takeEvent(preferring: named, of: alert, to: target)
+        queue(alert.ended(toldAt: step.time), event, on: nil, to: target, book, &step)
     }
 
     private mutating func queue(
@@ -286,12 +277,21 @@ struct Messenger: Hashable, Sendable {
             else { return nil }
             guard last.key.event.isEnd else { return (alert, false) }
             let sinceEnd = step.time.microseconds(since: last.created)
-            return alert.episode.end != nil && sinceEnd < book.limits.endsRepeatedFor ? (alert, true) : nil
+            guard alert.episode.end != nil, sinceEnd < book.limits.endsRepeatedFor else { return nil }
+            return (alert.ended(toldAt: last.created), true)
         }
         let part = due.prefix(book.limits.repeatedMax)
         let bodies = part.map { body(of: $0.alert, $0.isEnded ? .end : .start, on: nil, to: target, book) }
         outbox.post(
             repetition: bodies, through: part.count < due.count ? part.last?.alert.id : nil, to: target.id, &step)
     }
+}
 
+extension Alert {
+    /// The message of an end cannot wait for the newer reading that gives a cancelled silence its length (`CancelledSilences`).
+    fileprivate func ended(toldAt time: Instant) -> Alert {
+        var alert = self
+        if isVoid, episode.kind == .silence { alert.episode.end = max(through, time) }
+        return alert
+    }
 }

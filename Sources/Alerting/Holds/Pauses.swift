@@ -24,7 +24,8 @@ package struct Pauses: Hashable, Sendable {
         let (alert, episode) = (alarm.alert, alarm.alert.episode)
         // A mute that begins in the future dates from before the clock was set back.
         let mutes =
-            episode.isBreach && alarm.isOver ? mutes.filter { alert.through >= $0.since || time < $0.since } : mutes
+            episode.kind == .anomaly && alarm.isOver
+            ? mutes.filter { alert.through >= $0.since || time < $0.since } : mutes
         if let mute = Mute.holding(episode, among: mutes, at: time) { return .mute(mute) }
         // Work that follows other work takes over what that has held back.
         let repairs = shelvings[episode.series.device, default: []].filter {

@@ -201,13 +201,11 @@ struct FleetIncident: Hashable, Sendable {
     }
 
     /// The reason for a member's end can become known after that end.
-    mutating func takeEndings(from lines: AlarmLines, _ context: AlarmContext, at time: Instant) {
-        // A new sender hears no episode of a dropped series.
+    mutating func takeEndings(from lines: AlarmLines, at time: Instant) {
+        // A new sender hears no episode of a series that was dropped or retired, so nothing shows a recovery.
         for (device, row) in alert.members where row.end == nil && !devices.contains(device) {
             let line = AlertLine(Series(device: device, metric: alert.episode.series.metric), alert.cause)
-            if context.isDropped(line) {
-                end(Member(line: line, start: row.start), at: max(time, row.start), because: .unwatched)
-            }
+            end(Member(line: line, start: row.start), at: max(time, row.start), because: .unwatched)
         }
         for episode in ended(in: lines).map(\.episode) where episode.ending != nil {
             guard let row = alert.members[episode.series.device] else { continue }

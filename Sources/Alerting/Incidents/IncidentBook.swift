@@ -55,6 +55,16 @@ struct IncidentBook: Hashable, Sendable {
         return covering.map { ($0.lists(episode) ? 1 : 0, $0.alert.episode.start, $0.alert.id) }.max(by: <)?.2
     }
 
+    /// Polls return the members of an open incident however old they are.
+    func isPolled(_ entry: AlertEntry) -> Bool { entry.incident.flatMap { all[$0] }?.isOver == false }
+
+    /// Whether an open incident lists the episode and lacks its end. A new sender hears it again, and no pause has mended it.
+    func awaits(_ episode: AnomalyEpisode) -> Bool {
+        all.of(episode.series.device).contains {
+            !$0.isOver && $0.alert.members[episode.series.device]?.end == nil && $0.lists(episode)
+        }
+    }
+
     /// Adds a member; the worst one sets the peak.
     private mutating func join(_ id: AlertID, _ entry: AlertEntry, _ context: AlarmContext, _ step: inout Step) {
         all.join(
@@ -224,7 +234,7 @@ struct IncidentBook: Hashable, Sendable {
             if fleet.tellAt == nil, let end = fleet.endsAt(context.limits), end <= step.moment,
                 !fleet.awaitsSwing(in: lines, context.limits, now: step.moment)
             {
-                fleet.takeEndings(from: lines, context, at: step.time)
+                fleet.takeEndings(from: lines, at: step.time)
                 if left > 0 { fleet.alert.episode.finding.add(left: left, of: count) }
                 dismiss(fleet.open, of: id, in: &lines, step)
                 fleet.open = []

@@ -59,6 +59,12 @@ package struct Conversation: Hashable, Sendable {
     /// Whether the last message that has arrived is a start.
     var hasHeardStart: Bool { messages.last { $0.state == .delivered }?.key.event.isEnd == false }
 
+    /// Whether the receiver may have the start of this end. Stores drop a numbered start that is long superseded, so only one
+    /// that never arrived speaks against that.
+    func needs(end: AlertDelivery.Key) -> Bool {
+        hasHeardStart || messages.prefix { $0.key != end }.last?.state != .givenUp
+    }
+
     /// The last word, unless two senders overlapped and the receiver may have heard last what contradicts the alarm's state.
     func lastWord(ofAlarmOver isOver: Bool) -> AlertDelivery? {
         guard let last = lastWord, last.key.event.isEnd == isOver else { return lastWord }
@@ -77,7 +83,7 @@ package struct Conversation: Hashable, Sendable {
     func lacks(_ fault: AnomalyEpisode, _ limits: AlertLimits) -> Bool? {
         guard !messages.isEmpty else { return nil }
         let starts = messages.filter { !$0.key.event.isEnd }
-        if let lastWord, lastWord.key.event.isEnd, lastWord.created < fault.start { return true }
+        if let lastWord, lastWord.key.event.isEnd, lastWord.made < fault.start || isOfUnknownAge { return true }
         if fault.what == .limit, !starts.isEmpty, !starts.contains(where: \.isOfLimit) { return true }
         if fault.provenEnd != nil,
             messages.allSatisfy({ $0.value.map { fault.isWorse(than: $0, times: limits.worseTimes) } == true })
@@ -123,7 +129,8 @@ package struct Conversation: Hashable, Sendable {
             message, at: messages.lastIndex { Self.place(of: $0) <= Self.place(of: message) }.map { $0 + 1 } ?? 0)
         guard message.key.event.number != nil else { return }
         let old = message.created.advanced(byMicroseconds: -AlertRetention.supersededKept)
-        messages.removeAll { $0.key.event.number != nil && $0.state != .pending && $0.created < old }
+        let heard = messages.last { $0.state == .delivered }?.key
+        messages.removeAll { $0.key.event.number != nil && $0.state != .pending && $0.created < old && $0.key != heard }
     }
 
     /// Releases 0.1 and 0.2 did not record when a message was finished.
@@ -133,4 +140,9 @@ package struct Conversation: Hashable, Sendable {
             message.state == .pending ? 1 : 0, isTimed ? message.next : message.created, message.key.event.isEnd ? 1 : 0
         )
     }
+}
+
+extension AlertDelivery {
+    /// When the message was made. After the clock went back, `created` only keeps the order.
+    var made: Instant { min(created, tried ?? .distantFuture) }
 }

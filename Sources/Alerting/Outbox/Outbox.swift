@@ -173,7 +173,7 @@ struct Outbox: Hashable, Sendable {
         }
         let inFlightMax = lane.inFlight + room
         while lane.inFlight < inFlightMax, let key = lane.turns.popLast()?.key, let outgoing = pending[key] {
-            if isRemoved, outgoing.receipt == nil, !key.event.isEnd || conversations[key]?.hasHeardStart != true {
+            if isRemoved, outgoing.receipt == nil, !key.event.isEnd || conversations[key]?.needs(end: key) != true {
                 withdraw(outgoing.delivery, step)
                 continue
             }

@@ -163,6 +163,27 @@ struct SpendingTests {
         #expect(world.run(900) == ["a end"] && world.bench.core.pendingCount == 0)
     }
 
+    @Test func aRemovedReceiverGetsTheEndOfAReturnThatHasLastedForHours() {
+        var world = World()
+        func hear(_ start: Double, _ end: Double? = nil) {
+            world.bench.give(.heard([DeliveryTests.broken(start, end, device: "a", .high)]))
+        }
+        for start in [0.0, 300] {
+            hear(start)
+            _ = world.run(30)
+            hear(start, start + 30)
+            #expect(world.run(270) == ["a end"])
+        }
+        hear(600)
+        #expect(world.run(30) == ["a returned"])
+        var audience = Audience()
+        audience.removed = [Self.phone]
+        world.bench.give(.receivers(audience))
+        _ = world.run(4_000)
+        hear(600, 4_630)
+        #expect(world.run(900) == ["a end"])
+    }
+
     @Test func anEndThatARemovedReceiverDoesNotGetIsShown() {
         var world = World()
         world.hear("a")

@@ -46,6 +46,18 @@ struct SystemAlarmTests {
         #expect(pass(20, [], &bench) == ["system end"])
     }
 
+    @Test(arguments: [(Trouble.Part.disk, "unwatched"), (.certificate, "unwatched"), (.store, "recovered")])
+    func aNodeThatLeavesTakesItsOwnTroubleAlong(part: Trouble.Part, ending: String) {
+        var bench = AlertBench.sender()
+        #expect(pass(5, [Self.trouble(part, at: bench.time)], &bench) == ["system start"])
+        for _ in 0..<20 {
+            bench.wait(1)
+            bench.give(.examined(FlockHealth([NodeReport(node: "n0", time: bench.time)], left: ["n1"])))
+            bench.recordAll()
+        }
+        #expect(bench.posts.map { BodyText($0.body).has("ended_because", "\"\(ending)\"") } == [true])
+    }
+
     @Test func aLossWaitsForAPerson() {
         var bench = AlertBench.sender()
         #expect(pass(5, [Self.trouble(.store, of: Trouble.loss, at: bench.time)], &bench) == ["system start"])
