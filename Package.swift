@@ -221,7 +221,7 @@ let quickTests: [Target] = [
     tests("TelemetryTests", ["Telemetry"]),
     tests("DetectionTests", ["Detection", "Depth"], resources: [.copy("Released")]),
     tests("CoreTests", ["Simulation", "Depth"]),
-    tests("PlantModelTests", ["PlantKit", "Alerting", "YearKit", "Depth"]),
+    tests("PlantModelTests", ["PlantKit", "Simulation", "YearKit", "Depth"]),
     tests("EvaluationTests", ["Evaluation"]),
     tests("SimulationTests", ["Simulation", "Depth"]),
     tests("PlatformTests", ["Platform"]),

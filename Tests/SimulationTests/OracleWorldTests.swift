@@ -14,7 +14,7 @@ import Testing
         var duties = 0
         for seed in Depth.seeds(quick: 4, deep: 40) {
             let world = OracleWorld(seed: seed, isTelling: seed == Self.replayed)
-            #expect(world.findings + world.ends.findings == [], "seed \(seed)")
+            #expect(world.findings + world.falseEnds == [], "seed \(seed)")
             duties += world.dutiesCount
             guard seed == Self.replayed else { continue }
             #expect(

@@ -6,7 +6,7 @@ import Testing
     @Test func noAlarmIsLostDoubledOrWronglyEnded() {
         for seed in Depth.seeds(quick: 4, deep: 100) {
             let world = PlantWorld(seed: seed)
-            #expect(world.findings == [] && world.alarmsCount >= 4, "seed \(seed): \(world.findings)")
+            #expect(world.findings + world.falseEnds == [] && world.alarmsCount >= 4, "seed \(seed)")
         }
     }
 }

@@ -9,7 +9,7 @@ import Testing
         var duties = 0
         for seed in Self.seeds {
             let world = TroubleWorld(seed: seed)
-            #expect(world.findings == [], "seed \(seed): \(world.story.joined(separator: "\n"))")
+            #expect(world.findings + world.falseEnds == [], "seed \(seed): \(world.story.joined(separator: "\n"))")
             duties += world.dutiesCount
         }
         #expect(duties > Depth.choose(quick: 0, deep: Self.seeds.count / 3))

@@ -88,6 +88,21 @@ struct World {
         return rings
     }
 
+    /// The phones whose rules take each sensor, whatever its limits and holds.
+    var calls: Set<PhoneCall> {
+        Set(
+            freezers.values.flatMap { freezer in
+                [freezer.sensor, freezer.awaited?.sensor].compactMap { $0 }.flatMap { sensor in
+                    phones(of: freezer, isHigh: true).map { PhoneCall(sensor: sensor.id, phone: $0) }
+                }
+            })
+    }
+
+    /// The sensors that would break a limit, whoever hears of it.
+    func sensors(breaking mishap: Mishap) -> Set<String> {
+        Set(freezers.filter { limits(of: $0, $1).values.contains { $0.isBroken(by: mishap) } }.map { $1.sensor.id })
+    }
+
     /// The sensors with a series whose most urgent limit would reach nobody.
     var unheard: Set<String> {
         let found = freezers.filter { number, freezer in

@@ -1,7 +1,10 @@
 /// Lives through a schedule, and compares what Starling does with the truth (docs/develop/testing.md).
 struct Year {
     struct Breach: Error, CustomStringConvertible {
-        enum Law { case silence, wrongPhone, untoldLoss, falseLoss, gaps, refusal, disagreement, rights, entry }
+        enum Law {
+            case silence, wrongPhone, untoldLoss, falseLoss, gaps, refusal, disagreement, rights, entry
+            case falseRecovery, missingEnd
+        }
 
         let law: Law
         let description: String
@@ -10,6 +13,7 @@ struct Year {
     /// Shows that the checks had something to check.
     struct Tally {
         var (acts, refused, thawsRung, probesRung, toldAuthor, toldPhone) = (0, 0, 0, 0, 0, 0)
+        var (recoveries, otherEnds) = (0, 0)
     }
 
     private let premises: any Premises
@@ -19,12 +23,19 @@ struct Year {
     private var shelf: [String] = []
     private var mayAlarm = false
     private var thawsCount = 0
+    private var thaws = Thaws()
+    /// The truth since the phones were last checked.
+    private var unsettled = [World()]
     private var tally: Tally
 
     /// - Returns: The first breach of a law.
     static func live(_ steps: [Step], on premises: any Premises, tally: inout Tally) async throws -> Breach? {
         var year = Year(premises: premises, tally: tally)
-        defer { tally = year.tally }
+        defer {
+            tally = year.tally
+            tally.recoveries += year.thaws.recoveriesCount
+            tally.otherEnds += year.thaws.otherEndsCount
+        }
         do { try await year.live(steps) } catch let breach as Breach { return breach }
         return nil
     }
@@ -72,6 +83,7 @@ struct Year {
 
     /// - Returns: false if nothing has happened.
     private mutating func make(_ move: Move) async throws -> Bool {
+        (premises as? any LivedPremises)?.warm(thaws.sensors(in: world, move.world))
         let outcome = try await premises.perform(move.act, move.manner)
         story.append(move)
         if case .refused(let words) = outcome {
@@ -84,7 +96,9 @@ struct Year {
         }
         tally.acts += 1
         try await checkLosses(of: move, since: exchange(&world, with: move.world), told: loses)
+        unsettled.append(world)
         guard move.isChecked else { return true }
+        if let lived = premises as? any LivedPremises { try await liveOn(after: move, lived) }
         if premises.isVirtual || world.isStoreAway { try await thaw() }
         if premises.isVirtual { for mishap in [Mishap.probeFails, .probeDies] { try await suffer(mishap) } }
         try await checkNodes()
@@ -94,6 +108,17 @@ struct Year {
             listed.intersection(world.sensors.map { $0.id }) == unheard, .gaps,
             "\(unheard.sorted()) reach nobody, and Starling lists \(listed.sorted())")
         return true
+    }
+
+    /// Checks what the act has done to the open alarms. Then a freezer may fail, or be mended.
+    private mutating func liveOn(after move: Move, _ premises: any LivedPremises) async throws {
+        for isChanging in move.manner.number % 3 == 0 ? [false] : [false, true] {
+            if isChanging { thaws.change(move.manner.number / 3 + move.manner.node, in: world) }
+            premises.warm(thaws.sensors(in: world))
+            let (messages, worlds) = (try await premises.settle(), exchange(&unsettled, with: [world]))
+            let breach = thaws.take(messages, between: worlds, unusual: premises.unusual)
+            if let breach { try require(false, breach.law, breach.words) }
+        }
     }
 
     private mutating func checkLosses(of move: Move, since old: World, told: Set<String>) async throws {

@@ -28,7 +28,7 @@ struct AlarmsCommand: ParsableCommand {
             let world = PlantWorld(seed: seed, fault: fault)
             alarms += world.alarmsCount
             acknowledgements += world.acknowledgementsCount
-            tally.add(seed, problem: world.findings.first)
+            tally.add(seed, problem: world.findings.first ?? world.falseEnds.first)
         }
         try tally.finish(["alarms": alarms, "acknowledgements": acknowledgements])
     }

@@ -50,7 +50,7 @@ struct OracleCommand: ParsableCommand {
 
             alarms += world.alarmsCount
             messages += world.messagesCount
-            tally.add(seed, problem: world.findings.first ?? world.ends.findings.first)
+            tally.add(seed, problem: world.findings.first ?? world.falseEnds.first)
         }
         try tally.finish(["faults": faults, "alarms": alarms, "messages": messages])
     }

@@ -23,7 +23,10 @@ struct TroublesCommand: ParsableCommand {
         for seed in try SeedRange.parse(seeds) {
             let world = TroubleWorld(seed: seed)
             faults += world.dutiesCount
-            tally.add(seed, problem: world.findings.first.map { ([$0] + world.story).joined(separator: "\n  ") })
+            tally.add(
+                seed,
+                problem: world.findings.first
+                    ?? world.falseEnds.first.map { ([$0] + world.story).joined(separator: "\n  ") })
         }
         try tally.finish(["faults": faults])
     }

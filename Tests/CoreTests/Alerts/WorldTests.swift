@@ -23,7 +23,7 @@ import Testing
 
     @Test func aSeedIsReplayed() {
         let runs = (0..<2).map { _ in
-            var world = AlertWorld(seed: 77)
+            let world = AlertWorld(seed: 77)
             world.run(minutes: 10)
             return world.received.map { [Array($0.id.utf8), $0.body] }
         }

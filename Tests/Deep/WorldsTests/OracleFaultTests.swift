@@ -19,6 +19,6 @@ import Testing
         let seeds = (wide ?? Self.firstSeeds[fault] ?? 1)...100
         let worlds = seeds.lazy.map { OracleWorld(seed: $0, isWide: wide != nil, fault: fault) }
         let isOfEnds = fault == .everyEndRecovers || fault == .valuesUnread
-        #expect(worlds.prefix(isOfEnds ? 1 : 100).contains { !(isOfEnds ? $0.ends.findings : $0.findings).isEmpty })
+        #expect(worlds.prefix(isOfEnds ? 1 : 100).contains { !(isOfEnds ? $0.falseEnds : $0.findings).isEmpty })
     }
 }

@@ -19,7 +19,7 @@ import Testing
     ])
     func rareTroublesLoseNoFault(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed, isWide: false)) }
 
-    private func expectNoFinding(in world: OracleWorld) { #expect(world.findings + world.ends.findings == []) }
+    private func expectNoFinding(in world: OracleWorld) { #expect(world.findings + world.falseEnds == []) }
 
     @Test(arguments: [920_110, 920_113, 920_298])
     func aRiseFromBeforeWorkIsTold(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed, hasVat: false)) }
@@ -101,7 +101,11 @@ import Testing
     @Test(arguments: [1_027_735, 1_033_245, 1_054_248, 1_136_930, 1_241_776, 1_242_597])
     func aWaitRunsOn(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
 
-    @Test func seeingTwoRowsAsOneRingsNoPhone() { expectNoFinding(in: OracleWorld(seed: 1_303_576)) }
+    @Test func seeingTwoRowsAsOneLeavesOneActiveAlarm() { expectNoFinding(in: OracleWorld(seed: 1_303_576)) }
+
+    @Test func aThawFromBeforeWorkIsToldAfterAClockThatWasAhead() { expectNoFinding(in: OracleWorld(seed: 1_321_791)) }
+
+    @Test func aSecondSenderEndsNoAlarmThatHasReturned() { expectNoFinding(in: OracleWorld(seed: 1_320_662)) }
 
     @Test func aFormerAddressUndoesNoAcknowledgement() { expectNoFinding(in: OracleWorld(seed: 1_046_590)) }
 

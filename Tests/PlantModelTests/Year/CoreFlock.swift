@@ -25,6 +25,7 @@ final class CoreFlock {
     /// The node that sends alerts is the one that has started last.
     private(set) var sender = 0
     private(set) var startsCount: UInt64 = 0
+    var onPassing: () -> Void = {}
 
     init() { nodes = (0..<3).map { started($0, disk: nil) } }
 
@@ -33,7 +34,11 @@ final class CoreFlock {
 
     /// - Parameter node: nil for the true time.
     func time(of node: Int? = nil) -> Instant { clocks.time(of: node) }
-    func pass(seconds: Int64) { clocks.state.withLock { $0.seconds += seconds } }
+
+    func pass(seconds: Int64) {
+        clocks.state.withLock { $0.seconds += seconds }
+        onPassing()
+    }
 
     func start(_ index: Int, disk: PlantParcel?) { nodes[index] = started(index, disk: disk) }
 

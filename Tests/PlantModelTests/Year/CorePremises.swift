@@ -14,9 +14,11 @@ class CorePremises: Premises {
     let isVirtual = true
     let flock = CoreFlock()
     private var edits = CoreEdits()
-    private var reporting: Set<Sensor> = []
+    private(set) var reporting: Set<Sensor> = []
     private var states: [Sensor: [Metric]] = [:]
-    private var retired: Set<String> = []
+    private(set) var retired: Set<String> = []
+    /// The spares that have begun to serve, and so must learn anew.
+    var moved: [DeviceID] = []
     private var watch = LossWatch()
     /// The facts that have been searched for the bystander.
     private var searched: Set<Fact> = []
@@ -63,7 +65,7 @@ class CorePremises: Premises {
     private func unattended(on node: BareNode, _ edit: (inout PlantDraft) -> Void) async throws {
         let (hearing, listed) = (audience(in: flock.plant).hearing, inventory())
         await node.book.review(with: PlantReview.unattended(hearing: { _ in hearing }, inventory: { _ in listed }))
-        try await node.change(by: nil, edit)
+        moved += try await node.change(by: nil, edit).movedSensors
         await node.book.review(with: nil)
     }
 
@@ -144,7 +146,7 @@ class CorePremises: Premises {
 
     private var protection: Protection { Protection(flock.plant, hearing: audience(in: flock.plant).hearing) }
 
-    private func audience(in plant: PlantState) -> (audience: Audience, hearing: RuleHearing) {
+    func audience(in plant: PlantState) -> (audience: Audience, hearing: RuleHearing) {
         let key = Set(plant.facts.all(of: SetupKind.receiver.rawValue) + plant.facts.all(of: Fallback.kind))
         if let known = audiences[key] { return known }
         let audience = Audience().following(plant).adding(receiversOf: plant)

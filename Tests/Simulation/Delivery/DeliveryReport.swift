@@ -36,7 +36,7 @@ package struct DeliveryReport {
 
     /// - Parameter parse: Reads JSON without the code under test.
     package init(seed: UInt64, course: Course, parse: ([UInt8]) throws -> Any) {
-        var world = AlertWorld(seed: seed, sameWithin: course == .stutter ? AnomalyEpisode.sameWithin : 0)
+        let world = AlertWorld(seed: seed, sameWithin: course == .stutter ? AnomalyEpisode.sameWithin : 0)
         world.run(minutes: Self.minutes, isCalm: course == .calm)
         var messages: [Message] = []
         for (id, body) in world.received {
@@ -44,6 +44,7 @@ package struct DeliveryReport {
             messages.append(Message(id: id, object: object.compactMapValues { $0 as? String }))
         }
         expect(messages.count == world.received.count, "a message is no JSON object")
+        problems += world.falseEnds
         expect(world.pending.isEmpty, "never delivered: \(world.pending)")
         switch course {
         case .faults:
@@ -97,7 +98,7 @@ package struct DeliveryReport {
     }
 
     private mutating func checkAlarms(of world: AlertWorld) {
-        let alarms = Alarm.listed(Array(world.alarms.values), [])
+        let alarms = Alarm.listed(Array(world.store.alarms.values), [])
         let truths = Dictionary(grouping: world.truths.map(\.episode)) { "\($0.series) \($0.kind)" }
         let found = Dictionary(grouping: alarms) { "\($0.alert.episode.series) \($0.alert.episode.kind)" }
         expect(Set(found.keys) == Set(truths.keys), "alarms and episodes are of different series")
@@ -107,9 +108,11 @@ package struct DeliveryReport {
             expect(alarm.alert.episode.end == episodes.compactMap(\.end).max(), "\(line) has a wrong end")
             expect(alarm.alert.episode.start >= episodes[0].start, "\(line) starts too early")
             expect((1...episodes.count).contains(alarm.alert.times), "\(line) miscounts its episodes")
-            let first = world.seen.filter { world.alarms[$0.key]?.alert.episode.series == alarm.alert.episode.series }
-                .filter { world.alarms[$0.key]?.alert.episode.kind == alarm.alert.episode.kind }
-                .map(\.value).min { $0.at < $1.at }
+            let first = world.seen.filter {
+                world.store.alarms[$0.key]?.alert.episode.series == alarm.alert.episode.series
+            }
+            .filter { world.store.alarms[$0.key]?.alert.episode.kind == alarm.alert.episode.kind }
+            .map(\.value).min { $0.at < $1.at }
             expect(alarm.acknowledgement == first, "\(line) lacks its first acknowledgement")
         }
         let starts = Set(world.received.map(\.id).filter { $0.hasSuffix("/start") })

@@ -1,10 +1,8 @@
 import Ports
 import Telemetry
 
-/// Checks that "over" means recovered: no end says so while the fault that was told has gone on without a pause.
-package struct OracleEndsJudge {
-    /// They do not end the run, so that they hide no other fault.
-    package private(set) var findings: [String] = []
+/// Knows whether the fault that was told with an alarm has gone on without a pause.
+struct OracleEndsJudge {
     /// When a sender last said of each alarm that it is active, in true seconds.
     private var toldAt: [AlertID: Int] = [:]
 
@@ -26,12 +24,15 @@ package struct OracleEndsJudge {
                 receiver.log.last { $0.key.alert == id && ["first", "returned"].contains($0.occasion) }?.at ?? 0, max)
     }
 
-    mutating func check(_ alert: Alert, _ event: AlertDelivery.Event, in world: OracleWorld) {
+    mutating func note(_ alert: Alert, _ event: AlertDelivery.Event, at age: Int) {
+        if !event.isEnd { toldAt[alert.id] = alert.episode.end == nil ? age : nil }
+    }
+
+    func lasts(_ alert: Alert, in world: OracleWorld) -> Bool {
         let episode = alert.episode
-        guard event.isEnd else { return toldAt[alert.id] = episode.end == nil ? world.age : nil }
-        guard Alarm(alert).ending == .recovered || world.fault == .everyEndRecovers, let told = toldAt[alert.id],
+        guard let told = toldAt[alert.id],
             let probe = world.plant.probes.firstIndex(where: { $0.series == episode.series })
-        else { return }
+        else { return false }
         // The sender may have been behind when it told of the alarm, and have meant an earlier fault.
         let since = told - 2 * OracleWeather.lag
         var lasts = false
@@ -53,6 +54,6 @@ package struct OracleEndsJudge {
                 return probe.samples.contains { min(since, fresh) <= $0.arrival && $0.arrival <= world.age }
             }
         }
-        if lasts { findings.append("a lasting fault has recovered: at \(world.age) s, \(world.words(episode))") }
+        return lasts
     }
 }

@@ -57,7 +57,7 @@ package enum OracleFault: String, CaseIterable, Sendable {
     case valuesUnread
 
     /// Plants the fault in what a sender reads from the store.
-    func spoil(_ look: inout AlertPoll, from store: OracleStore) {
+    func spoil(_ look: inout AlertPoll, from store: AlarmRecords) {
         switch self {
         case .shelvingIgnored:
             look.shelvings.removeAll { !store.work.contains($0) }

@@ -9,7 +9,7 @@ struct OracleOrderJudge {
     mutating func note(stored key: AlertDelivery.Key, at age: Int) { unposted[key] = age }
 
     /// Whether the alarm's first high message has another id, has failed, and waits for its next attempt.
-    private static func isTried(before key: AlertDelivery.Key, in store: OracleStore) -> Bool {
+    private static func isTried(before key: AlertDelivery.Key, in store: AlarmRecords) -> Bool {
         store.deliveries.contains {
             $0.key != key && $0.key.alert == key.alert && $0.key.target == key.target && !$0.key.event.isEnd
                 && $0.priority == .high && $0.state == .pending && $0.attempts > 0

@@ -14,7 +14,7 @@ struct OraclePeople {
     private var repairs: [Repair] = []
     private var random: SeededGenerator?
 
-    init(_ extras: OracleExtras, _ weather: OracleWeather, _ store: inout OracleStore) {
+    init(_ extras: OracleExtras, _ weather: OracleWeather, _ store: inout AlarmRecords) {
         random = extras.shelvingSeed.map { SeededGenerator(seed: $0) }
         guard let (device, span) = extras.work else { return }
         let (since, until) = (weather.trueTime(span.lowerBound), weather.trueTime(span.upperBound))

@@ -72,10 +72,7 @@ struct OracleSources {
             result: isOdd ? .anomaly : .normal, score: isOdd ? 0.53 : 0.1, model: ModelID(name: "pump", version: 1),
             isLate: false, reason: isOdd ? reason : nil)
         let row = Reading(series: series, time: world.weather.trueTime(world.age), value: isOdd ? 7 : 5)
-        var verdicts = VerdictBatch()
-        verdicts.append(verdict)
-        let readings = ReadingBatch(receivedAt: world.wall, readings: [row])
-        world.unstored.append((ScoredBatch(position: .start, readings: readings, verdicts: verdicts), world.age))
+        world.unstored.append((ScoredBatch(row, verdict, at: world.wall), world.age))
         let metric = LatestMetric(
             metric: series.metric, value: row.value, verdict: verdict, time: row.time, isSilent: false)
         world.publish(LiveReading(device: series.device, metric: metric))

@@ -6,17 +6,7 @@ import Telemetry
 /// Checks the alarm list.
 extension OracleWorld {
     func expect(_ isSo: Bool, _ finding: StaticString, _ detail: @autoclosure () -> String) {
-        if !isSo { findings.append("\(finding): at \(age) s, \(detail())") }
-    }
-
-    func seconds(_ time: Instant?) -> String {
-        time.map { "\($0.microseconds(since: weather.origin) / 1_000_000)" } ?? ""
-    }
-
-    func words(_ episode: AnomalyEpisode) -> String {
-        let since = episode.limitSince.map { " since \(seconds($0))" } ?? ""
-        return
-            "\(episode.id) \(seconds(episode.start))..\(seconds(episode.end)) \(episode.value) \(episode.model)\(since)"
+        expect(isSo, "\(finding): at \(age) s, \(detail())")
     }
 
     func checkList(_ listed: [Alarm]) {

@@ -12,6 +12,8 @@ struct OracleNotes {
     var acknowledged: [(episode: AnomalyEpisode, at: Int)] = []
     /// When the senders last restarted with other receivers.
     var restartedAt = 0
+    /// The messages that each life of a sender has posted.
+    var posted: [Int: Set<AlertDelivery.Key>] = [:]
     /// The messages that a sender posted during an outage of the store, and took with it when it crashed. Their alarms may
     /// get no end. This is empty where nodes have copies of the alarms.
     var forgotten: Set<AlertDelivery.Key> = []
@@ -167,13 +169,13 @@ extension OracleWorld {
 
     // MARK: Single messages
 
-    func noteRecorded(_ change: AlertChange, fresh: Set<AlertDelivery.Key>, by sender: Int) {
+    func checkRecorded(_ change: AlertChange, fresh: Set<AlertDelivery.Key>, by life: Int) {
         for alert in change.alerts.compactMap({ store.alarms[$0.id]?.alert }) {
-            tell("row \(sender): \(words(alert.episode)), \(seconds(alert.through)) \(alert.priority) \(alert.fate)")
+            tell("row \(life): \(words(alert.episode)), \(seconds(alert.through)) \(alert.priority) \(alert.fate)")
             notes.note(stored: alert, at: age)
         }
         for delivery in change.deliveries where fresh.contains(delivery.key) && !delivery.body.isEmpty {
-            if !senders[sender].unrecorded.contains(delivery.key) { order.note(stored: delivery.key, at: age) }
+            if notes.posted[life]?.contains(delivery.key) != true { order.note(stored: delivery.key, at: age) }
             guard delivery.occasion == "reminder", age - wellSince > Self.bound,
                 let seen = store.alarms[delivery.key.alert]?.acknowledgement(at: wall)
             else { continue }

@@ -7,49 +7,49 @@ extension PlantWorld {
     private static let settled = 120 * second
 
     /// The alarms that `GET /alarms` lists, including ended ones.
-    private var listed: [Alarm] { Alarm.listed(Array(alarms.values), []) }
+    private var listed: [Alarm] { Alarm.listed(Array(store.alarms.values), []) }
 
-    private mutating func expect(_ isSo: Bool, _ fault: @autoclosure () -> String, of device: DeviceID) {
+    private func expect(_ isSo: Bool, _ fault: @autoclosure () -> String, of device: DeviceID) {
         guard !isSo else { return }
         func seconds(_ time: Instant?) -> String {
             time.flatMap { $0 < .distantFuture ? "\($0.microseconds(since: Tank.start) / Self.second)" : nil } ?? ""
         }
         let spells = tanks.filter { $0.series.device == device }.flatMap(\.spells)
             .map { "\(seconds($0.span.lowerBound))..\(seconds($0.span.upperBound)) at \($0.value)" }
-        let rows = alarms.values.map(\.alert).filter { [device, Alert.fleetDevice].contains($0.episode.series.device) }
-            .map {
-                "\($0.episode.kind) \(seconds($0.episode.start))/\(seconds($0.through))..\(seconds($0.episode.end)) \($0.priority)"
-            }
-        findings.append("\(fault()): \(device) at \(seconds(time)) s; truly \(spells); rows \(rows.sorted())")
+        let rows = store.alarms.values.map(\.alert).filter {
+            [device, Alert.fleetDevice].contains($0.episode.series.device)
+        }
+        .map {
+            "\($0.episode.kind) \(seconds($0.episode.start))/\(seconds($0.through))..\(seconds($0.episode.end)) \($0.priority)"
+        }
+        expect(false, "\(fault()): \(device) at \(seconds(wall)) s; truly \(spells); rows \(rows.sorted())")
     }
 
-    mutating func acknowledge() {
-        let open = listed.filter { [.open, .unseen].contains($0.state(at: time)) }
+    func acknowledge() {
+        let open = listed.filter { [.open, .unseen].contains($0.state(at: wall)) }
         guard !open.isEmpty else { return }
         let shown = open[random.draw(below: open.count)]
-        // Like a real node: merge the rows listed as one alarm into its main row, then apply the action.
-        alarms[shown.id]?.alert = shown.alert
-        let act = AlarmAct(.acknowledge, by: "person \(random.draw(below: 5))", at: time, rev: shown.rev)
-        guard case .done(let changed) = alarms[shown.id]?.after(act) else { return }
-        alarms[shown.id] = changed
-        acknowledged[shown.id] = changed.acknowledgement
+        let act = AlarmAct(
+            .acknowledge, by: "person \(random.draw(below: 5))", at: wall, rev: shown.twins.isEmpty ? shown.rev : nil)
+        guard store.act(act, on: shown) else { return }
+        for id in [shown.id] + shown.twins { acknowledged[id] = store.alarms[id]?.acknowledgement }
         acknowledgementsCount += 1
-        let state = listed.first { $0.id == shown.id }?.state(at: time)
+        let state = listed.first { $0.id == shown.id }?.state(at: wall)
         expect(
-            state == (shown.end(at: time) == nil ? .acknowledged : .ended), "an acknowledgement does not show",
+            state == (shown.end(at: wall) == nil ? .acknowledged : .ended), "an acknowledgement does not show",
             of: shown.alert.episode.series.device)
     }
 
-    mutating func checkList() {
+    func checkList() {
         let all = listed
-        let isSteady = time.microseconds(since: steadySince) >= Self.settled
+        let isSteady = wall.microseconds(since: steadySince) >= Self.settled
         for tank in tanks {
             let device = tank.series.device
             let own = all.filter { $0.alert.episode.series == tank.series }
-            expect(own.count { $0.end(at: time) == nil } <= 1, "two alarms are active", of: device)
+            expect(own.count { $0.end(at: wall) == nil } <= 1, "two alarms are active", of: device)
             guard isSteady else { continue }
-            let recent = time.advanced(byMicroseconds: -Self.settled)..<time.advanced(byMicroseconds: 1)
-            if tank.spell(at: time)?.span.contains(recent.lowerBound) == true {
+            let recent = wall.advanced(byMicroseconds: -Self.settled)..<wall.advanced(byMicroseconds: 1)
+            if tank.spell(at: wall)?.span.contains(recent.lowerBound) == true {
                 expect(own.contains { !$0.isOver }, "a fault has no open alarm", of: device)
             } else if !tank.spells.contains(where: { $0.span.overlaps(recent) }) {
                 expect(own.allSatisfy(\.isOver), "an alarm is open without a fault", of: device)
@@ -57,8 +57,8 @@ extension PlantWorld {
         }
         let incidents = all.filter { $0.alert.episode.kind == .fleet }
         expect(incidents.count <= 1, "one cause is two incidents", of: Alert.fleetDevice)
-        for sensor in sensors where isSteady && sensor.back ?? .distantFuture > time {
-            guard time.microseconds(since: sensor.noticed) >= Self.settled else { continue }
+        for sensor in sensors where isSteady && sensor.back ?? .distantFuture > wall {
+            guard wall.microseconds(since: sensor.noticed) >= Self.settled else { continue }
             let own = all.filter { $0.alert.episode.series == sensor.series }
             expect(
                 (own + incidents).contains { !$0.isOver }, "a missing device has no open alarm",
@@ -66,7 +66,7 @@ extension PlantWorld {
         }
     }
 
-    mutating func checkOutcome() {
+    func checkOutcome() {
         let all = listed
         for tank in tanks { checkOutcome(of: tank, all.map(\.alert).filter { $0.episode.series == tank.series }) }
         let missing = sensors.filter { $0.back == nil }.map(\.series)
@@ -74,7 +74,7 @@ extension PlantWorld {
         let isRight = missing.count > 1 ? silences.map(\.device) == [Alert.fleetDevice] : silences == missing
         expect(
             isRight, "\(missing.count) devices are missing, and \(silences.count) alarms say so", of: Alert.fleetDevice)
-        for (id, alarm) in alarms.sorted(by: { $0.key < $1.key }) {
+        for (id, alarm) in store.alarms.sorted(by: { $0.key < $1.key }) {
             let device = alarm.alert.episode.series.device
             let events = received.filter { $0.alert == id }.map(\.event)
             expect(alarm.acknowledgement == acknowledged[id], "an acknowledgement is lost", of: device)
@@ -83,7 +83,7 @@ extension PlantWorld {
         }
     }
 
-    private mutating func checkOutcome(of tank: Tank, _ alerts: [Alert]) {
+    private func checkOutcome(of tank: Tank, _ alerts: [Alert]) {
         let device = tank.series.device
         for spell in tank.spells {
             let covering = alerts.filter {
@@ -91,7 +91,7 @@ extension PlantWorld {
             }
             expect(!covering.isEmpty, "a fault is in no alarm", of: device)
             let lasted = spell.span.upperBound.microseconds(since: spell.span.lowerBound)
-            for limit in LimitIndex(limits).limits(of: tank.series)
+            for limit in limits.limits(of: tank.series)
             where !limit.holds(spell.value) && lasted > limit.patience {
                 expect(covering.contains { $0.priority >= limit.priority }, "a limit's priority is lost", of: device)
             }
@@ -102,7 +102,7 @@ extension PlantWorld {
 
     /// A further alarm is right in one case: a broken limit has ended, and the next spell is within all limits.
     private func areOfOtherFaults(_ alerts: [Alert], of tank: Tank) -> Bool {
-        let own = LimitIndex(limits).limits(of: tank.series)
+        let own = limits.limits(of: tank.series)
         let episodes = alerts.map(\.episode).sorted { $0.start < $1.start }
         return zip(episodes, episodes.dropFirst()).allSatisfy { earlier, later in
             guard let end = earlier.end, end <= later.start, let spell = tank.spell(at: later.start) else {
@@ -111,5 +111,4 @@ extension PlantWorld {
             return !own.allSatisfy { $0.holds(earlier.value) } && own.allSatisfy { $0.holds(spell.value) }
         }
     }
-
 }

@@ -4,11 +4,9 @@ import Ports
 import Telemetry
 
 /// A node in its scoring role. One slot holds all devices.
-struct OracleOwner {
+struct VirtualOwner {
     var slot = SlotCore(slot: Slot(0))
     var limits = LimitIndex()
-    /// An empty catalogue is dear to make, so all calls share one.
-    static let names = NameCatalogue()
     /// What waits for the store.
     var faults: [AnomalyEpisode] = []
     var silences: [Silence] = []
@@ -20,7 +18,7 @@ struct OracleOwner {
     /// Mirrors the driver `MissedSearch`.
     /// - Returns: The silences that ended.
     mutating func search(
-        _ store: inout OracleStore, _ models: inout ModelRegistry, isRound: Bool, now: Moment, at wall: Instant
+        _ store: inout AlarmRecords, _ models: inout ModelRegistry, isRound: Bool, now: Moment, at wall: Instant
     ) -> [SilenceEnd] {
         var ended: [SilenceEnd] = []
         for run in store.backdated.isEmpty ? [] : BackdatedRun.runs(of: store.backdated) {
@@ -44,11 +42,11 @@ struct OracleOwner {
         return ended
     }
 
-    func conditions(of series: [Series], at wall: Instant) -> SeriesConditions {
-        SeriesConditions(of: series, Self.names, at: wall) { _ in slot }
+    func conditions(of series: [Series], _ names: NameCatalogue, at wall: Instant) -> SeriesConditions {
+        SeriesConditions(of: series, names, at: wall) { _ in slot }
     }
 
-    private mutating func readSpans(in store: inout OracleStore, _ models: ModelRegistry) {
+    private mutating func readSpans(in store: inout AlarmRecords, _ models: ModelRegistry) {
         guard !store.unscored.isEmpty, RollCall.states(of: slot) != nil else { return }
         for (series, span) in exchange(&store.unscored, with: [:]).sorted(by: { $0.key < $1.key }) {
             guard let times = OvertakenReadings.times(within: span, of: series, in: slot, models) else { continue }

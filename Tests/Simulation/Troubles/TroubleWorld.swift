@@ -7,8 +7,8 @@ import Upkeep
 /// Proves that no schedule of faults leaves a flock blind without a system alarm or a missed heartbeat.
 ///
 /// Three nodes run for half an hour while they crash and restart, and while store, broker, disks, calls and receivers fail.
-/// Then all stays calm. The production cores observe and alert; this world mirrors their drivers.
-package final class TroubleWorld {
+/// Then all stays calm. The production cores observe and alert.
+package final class TroubleWorld: AlarmWorld {
     /// Deliberately injected bugs. Each proves that the checks can fail.
     package enum Fault: String, CaseIterable, Sendable {
         /// The sender asks no other node.
@@ -29,43 +29,37 @@ package final class TroubleWorld {
     struct Node {
         var watch = TroubleWatch()
         var disk = DiskWatch()
-        var core: AlertCore
         let startedAt: Int
     }
 
-    package internal(set) var findings: [String] = []
-    package private(set) var story: [String] = []
     /// The number of faults that had to be told.
     package internal(set) var dutiesCount = 0
 
-    static let (step, calmFrom, end) = (2, 1_800, 2_700)
+    static let (calmFrom, end) = (1_800, 2_700)
     /// Seconds until the members take a crashed node for dead.
     private static let detection = 8
 
     let fault: Fault?
-    var random: SeededGenerator
     private(set) var periods: [(event: Event, span: Range<Int>)] = []
     private(set) var isRoutine = false
-    private(set) var now = 0
     private var nodes: [Node?] = [nil, nil, nil]
-    var store = OracleStore()
     /// What each receiver has taken, without duplicates.
     private(set) var heard: [[(key: AlertDelivery.Key, at: Int)]] = [[], []]
     private(set) var lastBeat = Int.min / 2
     /// When a sender last died or stopped while the store was away, and took its unstored messages with it.
     private(set) var forgottenAt = Int.min / 2
 
-    private var moment: Moment { Moment(microseconds: OracleWorld.micro(now)) }
-    var wall: Instant { Instant(microseconds: OracleWorld.micro(1_800_000_000 + now)) }
     private let targets = (0..<2).map { AlertTarget(id: "r\($0)", label: "r\($0)", name: "r\($0)") }
 
     package init(seed: UInt64, fault: Fault? = nil) {
-        (self.fault, random) = (fault, SeededGenerator(seed: seed))
+        self.fault = fault
+        let origin = Instant(microseconds: Self.micro(1_800_000_000))
+        super.init(random: SeededGenerator(seed: seed), origin: origin, sendersCount: nodes.count, isTelling: true)
         plan()
-        while now < Self.end, findings.isEmpty {
+        while age < Self.end, findings.isEmpty {
             advance()
             check()
-            now += Self.step
+            pass(Self.micro(Self.step))
         }
     }
 
@@ -86,41 +80,41 @@ package final class TroubleWorld {
             periods.append((event, at..<at + length))
             at = random.oneIn(2) ? min(1_200, at + random.even(in: 0..<150)) : random.even(in: 60..<1_200)
         }
-        story = periods.map { "planned: \($0.event) \($0.span)" }
+        for (event, span) in periods { tell("planned: \(event) \(span)") }
     }
 
     func has(_ event: Event, at time: Int? = nil) -> Bool {
-        periods.contains { $0.event == event && $0.span.contains(time ?? now) }
+        periods.contains { $0.event == event && $0.span.contains(time ?? age) }
     }
 
     func isUp(_ node: Int, at time: Int? = nil) -> Bool {
         !has(.crash(node), at: time) && !has(.restart(node), at: time)
     }
 
-    private func isDead(_ node: Int) -> Bool { has(.crash(node)) && has(.crash(node), at: now - Self.detection) }
+    private func isDead(_ node: Int) -> Bool { has(.crash(node)) && has(.crash(node), at: age - Self.detection) }
 
     /// The first member of the ring sends, and reads the broker. It may have crashed a moment ago.
     private var sender: Int? { nodes.indices.first { !isDead($0) && !has(.restart($0)) } }
 
     private func advance() {
+        isStoreAway = has(.storeAway)
         for index in nodes.indices {
-            if !isUp(index), nodes[index].take() != nil, has(.storeAway) || has(.storeAway, at: now - 2 * Self.step) {
-                forgottenAt = now
+            if !isUp(index), nodes[index].take() != nil {
+                crashSender(index)
+                if isStoreAway || has(.storeAway, at: age - 2 * Self.step) { forgottenAt = age }
             }
             guard isUp(index) else { continue }
-            let settings = AlertSettings(targets: targets, node: "n\(index)")
-            if nodes[index] == nil {
-                nodes[index] = Node(core: AlertCore(settings: settings, seed: random.next()), startedAt: now)
-            }
+            if nodes[index] == nil { nodes[index] = Node(startedAt: age) }
+            startSender(index, isSending: false)
             observe(index)
         }
         for index in nodes.indices where nodes[index] != nil {
-            give(.sending(index == sender), to: index)
+            send(index == sender, index)
             guard index == sender else { continue }
             let health = health(askedBy: index)
             give(.examined(health), to: index)
-            let works = health.isWorking && nodes[index]?.core.reachesNobody(now: moment) == false
-            if works || fault == .beatsBlindly { lastBeat = now }
+            let works = health.isWorking && senders[index].core?.reachesNobody(now: moment) == false
+            if works || fault == .beatsBlindly { lastBeat = age }
         }
     }
 
@@ -134,11 +128,12 @@ package final class TroubleWorld {
         var reader = MQTTReaderStatus(number: 0, broker: "mqtt://broker", since: wall)
         reader.state = index != sender ? .standby : has(.brokerAway) ? .disconnected : .connected
         let isFull = has(.diskFull(index))
-        nodes[index]?.disk.look(size: 1 << 36, free: isFull ? 0 : 1 << 35, after: OracleWorld.micro(Self.step))
+        nodes[index]?.disk.look(size: 1 << 36, free: isFull ? 0 : 1 << 35, after: Self.micro(Self.step))
         let disk = nodes[index]?.disk.trouble(
             of: "n\(index)", folder: "/data", uses: [], isRefusing: isFull, clock: .utc, at: wall)
         var all = condition.troubles + [reader.outage, disk].compactMap(\.self)
         if fault == .noPatience { for place in all.indices { all[place].patience = 0 } }
+        let (moment, wall) = (moment, wall)
         _ = nodes[index]?.watch.look(all, now: moment, at: wall)
     }
 
@@ -147,7 +142,7 @@ package final class TroubleWorld {
         let reports = ([asker] + others).compactMap { index -> NodeReport? in
             guard let node = nodes[index] else { return nil }
             var report = NodeReport(node: "n\(index)", time: wall)
-            (report.troubles, report.hasLookedAround) = (node.watch.troubles, now - node.startedAt >= 30)
+            (report.troubles, report.hasLookedAround) = (node.watch.troubles, age - node.startedAt >= 30)
             return report
         }
         let left = Set(nodes.indices.filter { has(.restart($0)) && !has(.crash($0)) }.map { "n\($0)" })
@@ -155,33 +150,24 @@ package final class TroubleWorld {
         return FlockHealth(reports, missing: missing, left: left)
     }
 
-    private func give(_ event: AlertCore.Event, to index: Int) {
-        var events = [event][...]
-        while let event = events.popFirst() {
-            events += (nodes[index]?.core.handle(event, now: moment, at: wall) ?? []).compactMap { perform($0, index) }
+    override func settings(of sender: Int) -> AlertSettings { AlertSettings(targets: targets, node: "n\(sender)") }
+
+    override func lasts(_ alert: Alert) -> Bool {
+        let since = Int(alert.through.microseconds(since: origin) / 1_000_000)
+        return periods.contains { event, span in
+            span.contains(since) && span.contains(age) && prefix(of: event).map(alert.id.text.hasPrefix) == true
         }
     }
 
-    private func perform(_ effect: AlertCore.Effect, _ index: Int) -> AlertCore.Event? {
-        switch effect {
-        case .look(let request):
-            guard !has(.storeAway), let settings = nodes[index]?.core.settings else {
-                return .lookFailed(activeDevices: 3)
-            }
-            return .looked(store.look(request, settings, at: wall))
-        case .record(let number, let change):
-            return has(.storeAway) ? .recordFailed(number) : .recorded(number, fresh: store.record(change))
-        case .post(let delivery):
-            let receiver = delivery.key.target == targets[0].id ? 0 : 1
-            guard !has(.receiverFails(receiver)), fault != .needsTheStore || !has(.storeAway) else {
-                return .posted(delivery.key, .answered(status: 500, retryAfter: nil))
-            }
-            if !heard[receiver].contains(where: { $0.key == delivery.key }) {
-                heard[receiver].append((delivery.key, now))
-                story.append("\(now) n\(index) tells r\(receiver) \(delivery.key.deliveryID)")
-            }
-            return .posted(delivery.key, .answered(status: 200, retryAfter: nil))
-        case .note: return nil
+    override func post(_ delivery: AlertDelivery, by life: Int) -> (PostAnswer, after: Int64) {
+        let receiver = delivery.key.target == targets[0].id ? 0 : 1
+        guard !has(.receiverFails(receiver)), fault != .needsTheStore || !isStoreAway else {
+            return (.answered(status: 500, retryAfter: nil), 0)
         }
+        if !heard[receiver].contains(where: { $0.key == delivery.key }) {
+            heard[receiver].append((delivery.key, age))
+            tell("r\(receiver) gets \(delivery.key.deliveryID)")
+        }
+        return (.taken, 0)
     }
 }

@@ -4,7 +4,7 @@ import Ports
 import Telemetry
 
 /// A store in memory that follows the SQL of the real ones, and the queries that the alerting role makes of it.
-struct OracleStore {
+struct AlarmRecords {
     struct Row {
         let time: Instant
         let value: Double
@@ -39,6 +39,10 @@ struct OracleStore {
             let span = unscored[reading.series] ?? reading.time...reading.time
             unscored[reading.series] = min(span.lowerBound, reading.time)...max(span.upperBound, reading.time)
         }
+    }
+
+    mutating func commit(_ reading: Reading, _ verdict: Verdict, at wall: Instant) {
+        commit(ScoredBatch(reading, verdict, at: wall), at: wall)
     }
 
     private mutating func add(_ row: Row, to series: Series) {
@@ -134,14 +138,35 @@ struct OracleStore {
         return fresh
     }
 
-    /// Like a real node, it first merges the rows that are listed as one alarm into its main row.
+    /// Like a real node, it gives the act to each row of the listed alarm.
     /// - Returns: false if the act is refused.
-    mutating func act(_ act: AlarmAct, on shown: Alarm) -> Bool {
-        _ = record(AlertChange(alerts: [shown.alert]))
-        guard case .done(let changed) = alarms[shown.id]?.after(act) else { return false }
-        alarms[shown.id] = changed
-        if changed.shelved != nil, !shelved.contains(shown.id) { shelved.append(shown.id) }
+    mutating func act(_ given: AlarmAct, on shown: Alarm) -> Bool {
+        var act = given
+        act.shown = shown.twins.isEmpty ? nil : shown.alert
+        for id in [shown.id] + shown.twins {
+            guard case .done(let changed) = alarms[id]?.after(act) else { return false }
+            alarms[id] = changed
+            if changed.shelved != nil, !shelved.contains(id) { shelved.append(id) }
+        }
         return true
+    }
+
+    mutating func delete(_ device: DeviceID) {
+        for series in readings.keys where series.device == device {
+            (readings[series], latest[series], firstSeen[series]) = (nil, nil, nil)
+        }
+        silences.removeAll { $0.series.device == device }
+        faults.removeAll { $0.episode.series.device == device }
+    }
+
+    /// A retired device's saved state is hidden, and nobody lists its series.
+    mutating func retire(_ device: DeviceID, at time: Instant) {
+        for series in readings.keys where series.device == device { (latest[series], firstSeen[series]) = (nil, nil) }
+        _ = note(
+            [],
+            ended: silences.filter { $0.series.device == device }.map {
+                SilenceEnd(series: $0.series, start: $0.start, end: time)
+            })
     }
 
     mutating func unshelve(_ device: DeviceID) {
@@ -227,25 +252,15 @@ struct OracleStore {
     private func episodes(of kind: AnomalyEpisode.Kind, _ query: AnomalyQuery, at now: Instant) -> [AnomalyEpisode] {
         func covers(_ series: Series) -> Bool {
             query.device ?? series.device == series.device && query.metric ?? series.metric == series.metric
+                && query.among?.devices.contains(series.device) != false
         }
         let found =
             kind == .silence
             ? silences.filter { covers($0.series) && $0.start < query.to && $0.end ?? .distantFuture >= query.from }
-                .map { Self.episode(of: $0, at: now) }
+                .map { $0.episode(at: now) }
             : readings.keys.filter(covers).sorted().flatMap { AnomalyEpisode.episodes(of: anomalies(of: $0, query)) }
         let begun = faults.lazy.map(\.episode).filter { $0.start >= query.from && $0.start < query.to }
         return found + begun.filter { $0.kind == kind && covers($0.series) }.map(withEnd)
-    }
-
-    /// Mirrors the node's `AnomalyEpisode(_:at:)`.
-    private static func episode(of silence: Silence, at now: Instant) -> AnomalyEpisode {
-        let timeout = SilenceTimeout.of(usualInterval: silence.usualInterval)
-        let length = (silence.end ?? now).microseconds(since: silence.start)
-        return AnomalyEpisode(
-            id: .silence(of: silence.series, from: silence.start), kind: .silence, series: silence.series,
-            start: silence.start, peak: max(silence.start, min(silence.noticed, silence.end ?? .distantFuture)),
-            end: silence.end, score: min(1, max(0.5, Double(length) / Double(2 * timeout))), value: silence.value,
-            reason: "nothing heard", model: .none)
     }
 
     private func anomalies(of series: Series, _ query: AnomalyQuery) -> [AnomalyRow] {

@@ -13,8 +13,6 @@ struct Tank {
 
     let series: Series
     var spells: [Spell] = []
-    /// The anomalous readings, oldest first, as the store will have them.
-    private(set) var rows: [AnomalyRow] = []
     private var slot: SlotCore
     private var count: UInt64 = 0
 
@@ -45,6 +43,12 @@ struct Tank {
 
     func spell(at time: Instant) -> Spell? { spells.first { $0.span.contains(time) } }
 
+    /// What it has learned, as the store keeps it.
+    var saved: [LatestRow] {
+        var slot = slot
+        return slot.takeChanged(atMost: 1)
+    }
+
     /// Moves the device to a new owner, which restores the state from its encoded form in the store.
     mutating func changeOwner(at time: Instant, _ models: inout ModelRegistry, keepsState: Bool) {
         let known = keepsState ? slot.takeChanged(atMost: 1) : []
@@ -68,25 +72,11 @@ struct Tank {
         for case .reply(_, _, let verdicts) in slot.handle(.score(.init(count), call, part), now: now, models: &models)
         {
             guard let verdict = verdicts.first else { continue }
-            store(verdict, value, at: time)
             return LiveReading(
                 device: series.device,
                 metric: LatestMetric(metric: Self.metric, value: value, verdict: verdict, time: time, isSilent: false))
         }
         return nil
-    }
-
-    private mutating func store(_ verdict: Verdict, _ value: Double, at time: Instant) {
-        guard verdict.result == .anomaly else {
-            for index in rows.indices.reversed().prefix(while: { rows[$0].normalAfter == nil }) {
-                rows[index].normalAfter = time
-            }
-            return
-        }
-        rows.append(
-            AnomalyRow(
-                series: series, time: time, value: value, score: verdict.score, model: verdict.model, normalAfter: nil,
-                reason: verdict.reason))
     }
 }
 
@@ -98,6 +88,10 @@ struct GatewaySensor {
     let back: Instant?
 
     var noticed: Instant { lastHeard.advanced(byMicroseconds: 3 * Tank.interval) }
+
+    var silence: Silence {
+        Silence(series: series, start: lastHeard, noticed: noticed, end: nil, value: 0, usualInterval: Tank.interval)
+    }
 
     /// The sensor's silence episode as known at `time`.
     func silence(at time: Instant) -> AnomalyEpisode? {

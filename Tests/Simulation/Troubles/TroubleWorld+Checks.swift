@@ -8,18 +8,14 @@ extension TroubleWorld {
 
     func check() {
         checkHeartbeat()
-        for period in periods where now == period.span.lowerBound + Self.promise && period.span.contains(now) {
+        for period in periods where age == period.span.lowerBound + Self.promise && period.span.contains(age) {
             checkTold(period.event, since: period.span.lowerBound)
         }
-        if now == Self.end - Self.step { checkEnds() }
-    }
-
-    private func expect(_ isSo: Bool, _ text: @autoclosure () -> String) {
-        if !isSo { findings.append("\(now): \(text())") }
+        if age == Self.end - Self.step { checkEnds() }
     }
 
     private func recent(_ seconds: Int) -> StrideThrough<Int> {
-        stride(from: now - seconds, through: now, by: Self.step)
+        stride(from: age - seconds, through: age, by: Self.step)
     }
 
     private func checkHeartbeat() {
@@ -27,18 +23,18 @@ extension TroubleWorld {
         // A deaf node that is alone loses no call.
         let ownFaults = up.flatMap { [Event.diskFull($0)] + (up.count > 1 ? [.deaf($0)] : []) }
         let isBlind = ([.storeAway, .brokerAway] + ownFaults).contains { has($0) }
-        expect(!isBlind || lastBeat < now, "the flock is blind, and the heartbeat goes on")
+        expect(!isBlind || lastBeat < age, "the flock is blind, and the heartbeat goes on")
         let isCalm = recent(Self.promise).allSatisfy { time in !periods.contains { $0.span.contains(time) } }
         let isRetrying = periods.contains {
-            if case .receiverFails = $0.event { $0.span.lowerBound < now } else { false }
+            if case .receiverFails = $0.event { $0.span.lowerBound < age } else { false }
         }
         expect(
-            !isCalm || lastBeat == now || isRetrying && now < Self.end - Self.step,
+            !isCalm || lastBeat == age || isRetrying && age < Self.end - Self.step,
             "all is well, and the heartbeat is missing")
     }
 
     /// The start of the ids of an event's alarms.
-    private func prefix(of event: Event) -> String? {
+    func prefix(of event: Event) -> String? {
         switch event {
         case .storeAway: "system/store/"
         case .brokerAway: "system/broker/"
@@ -58,7 +54,7 @@ extension TroubleWorld {
 
     /// A fault is told in time, unless a further one has hit those who would tell. The heartbeat covers that.
     private func checkTold(_ event: Event, since start: Int) {
-        let others = periods.filter { $0.event != event && $0.span.overlaps(start - Self.promise..<now + 1) }.map(
+        let others = periods.filter { $0.event != event && $0.span.overlaps(start - Self.promise..<age + 1) }.map(
             \.event)
         let isHindered = others.contains { other in
             switch other {

@@ -1,23 +1,46 @@
+import Alerting
 import Core
 import Detection
 import Ports
 import Telemetry
 
-/// Mirrors the ingest path and the driver `Scoring`.
-extension OracleWorld {
+/// Adds an owner to the senders: a production `SlotCore`. It mirrors the ingest path, the driver `Scoring` and the live feed.
+package class ScoringWorld: AlarmWorld {
+    static let flushEvery = 10
+
+    var fault: OracleFault?
+    var models = ModelRegistry()
+    var owner: VirtualOwner?
+    /// Scored readings on their way to the store.
+    var unstored: [(batch: ScoredBatch, at: Int)] = []
+    private var callsCount: UInt64 = 0
+
+    func has(_ trouble: OracleWeather.Trouble) -> Bool { false }
+
+    /// The limits that a new owner gets, and those by which its timers run.
+    var ownersLimits: LimitIndex { limits }
+    func timersLimits(for limits: LimitIndex) -> LimitIndex { limits }
+
+    override func delayOfAnswer() -> Int64 { has(.storeLags) ? Self.micro(Self.step) : 0 }
+    override func losesReply() -> Bool { has(.repliesLost) && random.oneIn(2) }
+
+    override func complete(_ look: inout AlertPoll) {
+        let asked = has(.ownerCutOff) ? nil : owner
+        look.conditions = asked?.conditions(of: look.questioned, names, at: wall) ?? SeriesConditions(isWhole: false)
+        fault?.spoil(&look, from: store)
+    }
+
     func startOwner() {
-        owner = OracleOwner()
+        owner = VirtualOwner()
         use(fault == .noLocalLimits && isStoreAway ? LimitIndex() : ownersLimits)
         handle(.owned(from: nil))
     }
 
-    private var ownersLimits: LimitIndex { fault == .patternsIgnored ? plant.literalLimits : limits }
-
     func use(_ limits: LimitIndex) {
+        let timed = timersLimits(for: limits)
         models.limits = limits
-        owner?.limits = limits
+        owner?.limits = timed
         owner?.slot.checkLimitsAgain()
-        if fault == .noTimer { owner?.limits = plant.endlessLimits }
     }
 
     /// The state goes through its encoding. What waits for the store is still written, here by the new owner.
@@ -38,7 +61,7 @@ extension OracleWorld {
         handle(.pulled(SlotCore.SlotTransfer(state: state), from: old))
     }
 
-    private func handle(_ event: SlotCore.Event) {
+    func handle(_ event: SlotCore.Event) {
         let moment = moment
         for effect in owner?.slot.handle(event, now: moment, models: &models) ?? [] {
             switch effect {
@@ -55,30 +78,8 @@ extension OracleWorld {
 
     // MARK: Readings
 
-    func receiveReadings() {
-        for index in arrived.indices {
-            let from = arrived[index]
-            while arrived[index] < plant.probes[index].samples.count,
-                plant.probes[index].samples[arrived[index]].arrival == age
-            {
-                arrived[index] += 1
-            }
-            guard arrived[index] > from else { continue }
-            let probe = plant.probes[index]
-            let readings = probe.samples[from..<arrived[index]].map {
-                Reading(series: probe.series, time: stamp(of: $0.at, probe), value: $0.value)
-            }
-            for batch in probe.route.batches(of: readings, at: wall, fault) { receive(batch) }
-        }
-    }
-
-    /// The time that a reading has in the store.
-    func stamp(of time: Int, _ probe: OraclePlant.Probe) -> Instant {
-        probe.route == .unstamped ? weather.wall(time) : weather.trueTime(time)
-    }
-
-    private func receive(_ batch: ReadingBatch) {
-        let scored = weather.has(.ownerCutOff, at: age) ? nil : score(batch)
+    func receive(_ batch: ReadingBatch) {
+        let scored = has(.ownerCutOff) ? nil : score(batch)
         var verdicts = VerdictBatch()
         defer { unstored.append((ScoredBatch(position: .start, readings: batch, verdicts: verdicts), age)) }
         for index in 0..<batch.count {
@@ -119,7 +120,7 @@ extension OracleWorld {
 
     func storeReadings() {
         guard !unstored.isEmpty, !isStoreAway else { return }
-        let newest = age - (weather.has(.storeLags, at: age) ? OracleWeather.lag : 0)
+        let newest = age - (has(.storeLags) ? OracleWeather.lag : 0)
         let due = unstored.prefix { $0.at <= newest }
         for (batch, _) in due { store.commit(batch, at: wall) }
         if fault == .clockNotFollowed { store.backdated = [] }
@@ -139,9 +140,8 @@ extension OracleWorld {
             store.note(faults: faults)
             if !losesReply() { owner?.faults = [] }
         }
-        for end in owner?.search(&store, &models, isRound: age.isMultiple(of: 30), now: moment, at: wall) ?? [] {
-            hearAgain(end)
-        }
+        let (isRound, moment, wall) = (age.isMultiple(of: 30), moment, wall)
+        for end in owner?.search(&store, &models, isRound: isRound, now: moment, at: wall) ?? [] { hearAgain(end) }
         catchUp()
         if owner?.silences.isEmpty == false || owner?.silenceEnds.isEmpty == false { tellSilences() }
         guard age.isMultiple(of: Self.flushEvery) else { return }
@@ -151,8 +151,6 @@ extension OracleWorld {
         if !unknown.isEmpty { owner?.slot.markChanged(unknown) }
     }
 
-    func losesReply() -> Bool { weather.has(.repliesLost, at: age) && random.oneIn(2) }
-
     private func tellSilences() {
         let unknown = store.note(owner?.silences ?? [], ended: owner?.silenceEnds ?? [])
         guard !losesReply() else { return }
@@ -161,8 +159,8 @@ extension OracleWorld {
     }
 
     private func noticeSilences() {
-        let (moment, wall) = (moment, wall)
-        for silence in owner?.slot.takeSilences(moment, noticed: wall, atMost: .max, names: OracleOwner.names) ?? [] {
+        let (moment, wall, names) = (moment, wall, names)
+        for silence in owner?.slot.takeSilences(moment, noticed: wall, atMost: .max, names: names) ?? [] {
             tell("owner: \(silence.series.device) is silent since \(seconds(silence.start))")
             owner?.silences.append(silence)
             for metric in owner?.slot.metrics(of: silence.series.device) ?? [] {
@@ -185,9 +183,9 @@ extension OracleWorld {
     }
 
     private func noticeFaults() {
-        let (moment, wall) = (moment, wall)
+        let (moment, wall, names) = (moment, wall, names)
         guard let limits = owner?.limits,
-            var news = owner?.slot.takeFaults(moment, noticed: wall, limits: limits, names: OracleOwner.names),
+            var news = owner?.slot.takeFaults(moment, noticed: wall, limits: limits, names: names),
             !news.isEmpty
         else { return }
         if fault == .noSeriesSilence {
@@ -217,26 +215,46 @@ extension OracleWorld {
             noticeFaults()
         }
     }
-}
 
-extension OraclePlant.Route {
-    fileprivate func batches(of readings: [Reading], at wall: Instant, _ fault: OracleFault?) -> [ReadingBatch] {
-        switch self {
-        case .stamped, .unstamped: return [ReadingBatch(receivedAt: wall, readings: readings)]
-        case .logger: return readings.map { ReadingBatch(receivedAt: wall, readings: [$0]).markedUnlessBuffered() }
-        case .imported:
-            let taught = fault == .importTeachesNothing ? Array(readings.suffix(1)) : readings
-            return [ReadingBatch(receivedAt: wall, readings: taught).markedAsHistory().historyInOrder()]
-        case .agent(_, let size, let isPresentFirst):
-            var rest = readings[...]
-            if fault == .backlogAsHistory, rest.count > 1 {
-                rest = rest.drop { wall.microseconds(since: $0.time) > ReadingBatch.historyAge }
-            }
-            var parts = isPresentFirst ? rest.popLast().map { [[$0]] } ?? [] : []
-            parts += stride(from: 0, to: rest.count, by: size).map { Array(rest.dropFirst($0).prefix(size)) }
-            return parts.enumerated().map {
-                ReadingBatch(receivedAt: wall.advanced(byMicroseconds: Int64($0)), readings: $1).markedUnlessBuffered()
-            }
+    // MARK: The live feed
+
+    func publish(_ row: LiveReading) {
+        for index in senders.indices where senders[index].core?.isSender == true {
+            if !has(.feedDrops) || random.oneIn(2) { senders[index].rows.append((row, age)) }
         }
+    }
+
+    private func publish(turn: AnomalyEpisode) {
+        for index in senders.indices where senders[index].core?.isSender == true && !has(.feedDrops) {
+            senders[index].turns.append(turn)
+        }
+    }
+
+    func altered(_ row: LiveReading) -> LiveReading { row }
+
+    func tickSenders() {
+        for index in senders.indices where senders[index].core != nil {
+            runErrands(of: index)
+            if !senders[index].rows.isEmpty { pollFeed(index) }
+            if age >= senders[index].tickAt { give(.tick, to: index) }
+        }
+    }
+
+    private func pollFeed(_ index: Int) {
+        let (newest, moment, wall) = (age - (has(.feedLags) ? OracleWeather.lag : 0), moment, wall)
+        let rows = senders[index].rows.prefix { $0.at <= newest }.map { altered($0.row) }
+        senders[index].rows.removeFirst(rows.count)
+        if !senders[index].turns.isEmpty { give(.turned(exchange(&senders[index].turns, with: [])), to: index) }
+        if fault != .valuesUnread { senders[index].core?.note(rows, now: moment) }
+        let news = senders[index].feed.take(rows, at: wall) + senders[index].feed.lasting
+        let episodes = news.map { episode in
+            !isStoreAway && episode.kind == .silence && senders[index].core?.isNew(episode) == true
+                ? store.typed(episode) : episode
+        }
+        for episode in episodes { tell("feed \(index): \(words(episode))") }
+        if !episodes.isEmpty { give(.heard(episodes), to: index) }
+        let ends = senders[index].core?.ends(shownBy: rows, now: moment) ?? []
+        for episode in ends { tell("rows \(index): \(words(episode))") }
+        if !ends.isEmpty { give(.heard(ends), to: index) }
     }
 }
