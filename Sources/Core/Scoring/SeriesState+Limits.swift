@@ -222,3 +222,7 @@ extension AnomalyEpisode {
             peak: max(start, noticed), end: nil, score: 0.5, value: value, finding: finding, model: .none)
     }
 }
+
+extension SeriesState.Watched {
+    var isEmpty: Bool { due == nil && faults.isEmpty }
+}

@@ -103,14 +103,9 @@ extension SlotCore {
         guard let judged else { return .unscored }
         if judged.isReplacement { return Replacement(reading, judged.verdict).apply(to: &open, &faults, models) }
         let verdict = judged.isNewest ? open.judgeTogether(reading, judged, row) : judged.verdict
-        if judged.watched.due != nil || !judged.watched.faults.isEmpty {
-            faults.take(open.settled(judged.watched, after: verdict, row))
-        }
-        if verdict.isLate ? !arrival.isHistory : arrival.lag > ReadingBatch.historyAge,
-            let records = open.series[series]?.record(unpolled: arrival, of: series, verdict)
-        {
-            faults.take(SeriesState.Watched(faults: records))
-        }
+        if !judged.watched.isEmpty { faults.take(open.settled(judged.watched, after: verdict, row)) }
+        let isUnpolled = verdict.isLate ? !arrival.isHistory : arrival.lag > ReadingBatch.historyAge
+        if isUnpolled { faults.take(UnpolledRecords.take(arrival, of: series, verdict, in: &open)) }
         return verdict
     }
 

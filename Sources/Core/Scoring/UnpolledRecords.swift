@@ -15,9 +15,31 @@ struct UnpolledRecords: Hashable, Sendable {
 
     func isOver(at time: Instant) -> Bool { time.microseconds(since: receivedAt).magnitude >= SeriesPast.keptFor }
 
+    /// Call it with the final verdict on each reading that is late or old, and is no history.
+    static func take(_ reading: ReadingArrival, of series: Series, _ verdict: Verdict, in open: inout SlotCore.Open)
+        -> SeriesState.Watched
+    {
+        let isLearned = verdict.result == .anomaly && verdict.priority == nil
+        guard isLearned || open.series[series]?.hasVigil == true, let state = open.series[series] else {
+            return SeriesState.Watched()
+        }
+        var (records, found) = (state.vigil?.unpolled, [AnomalyEpisode]())
+        if !isLearned, records != nil {
+            let isProof = verdict.isLate && verdict.result == .normal && verdict.priority == nil
+            found = records?.take(good: reading.time, isProof: isProof, receivedAt: reading.receivedAt) ?? []
+        } else if isLearned, reading.lag > ReadingBatch.historyAge || state.verdict.result == .learning {
+            let fault = AnomalyEpisode(in: series, reading.value, at: reading.time, verdict)
+            let step = state.rhythm.isRegular ? state.rhythm.interval / 2 * 3 : 0
+            records = records ?? UnpolledRecords()
+            found = records?.take(fault, step: step, receivedAt: reading.receivedAt) ?? []
+        }
+        if records != nil { open.series[series]?.keepVigil { $0.unpolled = records } }
+        return SeriesState.Watched(faults: found)
+    }
+
     /// A run has records of its first, its worst and its last reading, and of one every half hour.
     /// - Parameter step: Readings that are at most so many microseconds apart are neighbours.
-    fileprivate mutating func take(_ fault: AnomalyEpisode, step: Int64, receivedAt: Instant) -> [AnomalyEpisode] {
+    private mutating func take(_ fault: AnomalyEpisode, step: Int64, receivedAt: Instant) -> [AnomalyEpisode] {
         let goesOn = last.map { fault.start.microseconds(since: $0.start).magnitude <= step } == true
         var new = goesOn ? [] : endRun()
         if !goesOn || fault.score > worstScore
@@ -30,7 +52,7 @@ struct UnpolledRecords: Hashable, Sendable {
     }
 
     /// Until the store has the rest of an upload, it shows too late an end. So a late good reading proves an earlier one.
-    fileprivate mutating func take(good time: Instant, isProof: Bool, receivedAt: Instant) -> [AnomalyEpisode] {
+    private mutating func take(good time: Instant, isProof: Bool, receivedAt: Instant) -> [AnomalyEpisode] {
         self.receivedAt = receivedAt
         let new = endRun()
         let before = records.indices.filter { records[$0].start < time }.max { records[$0].start < records[$1].start }
@@ -50,27 +72,5 @@ struct UnpolledRecords: Hashable, Sendable {
     private mutating func keep(_ fault: AnomalyEpisode) -> [AnomalyEpisode] {
         records = records.suffix(Self.countMax - 1) + [fault]
         return [fault]
-    }
-}
-
-extension SeriesState {
-    /// Call it with the final verdict on each reading that is late or old, and is no history.
-    mutating func record(unpolled reading: Arrival, of series: Series, _ verdict: Verdict) -> [AnomalyEpisode] {
-        var found: [AnomalyEpisode] = []
-        let receivedAt = reading.receivedAt
-        if verdict.result != .anomaly || verdict.priority != nil {
-            guard hasVigil, vigil?.unpolled != nil else { return [] }
-            let isProof = verdict.isLate && verdict.result == .normal && verdict.priority == nil
-            keepVigil { found = $0.unpolled?.take(good: reading.time, isProof: isProof, receivedAt: receivedAt) ?? [] }
-        } else if reading.lag > ReadingBatch.historyAge || self.verdict.result == .learning {
-            let fault = AnomalyEpisode(in: series, reading.value, at: reading.time, verdict)
-            let step = rhythm.isRegular ? rhythm.interval / 2 * 3 : 0
-            keepVigil {
-                var records = $0.unpolled ?? UnpolledRecords()
-                found = records.take(fault, step: step, receivedAt: receivedAt)
-                $0.unpolled = records
-            }
-        }
-        return found
     }
 }

@@ -15,18 +15,18 @@ extension Handlers {
             limit: try parameters.integer("limit", in: 1...HTTPLimits.anomaliesMax) ?? HTTPLimits.anomaliesDefault)
         let (names, wantsCSV) = (node.names, try call.wantsCSV())
         query.among = try await selection(parameters, names: names)
-        let (episodes, cutAfter) = try await asking { () async throws(StoreError) in
-            try await node.archive.anomalies(query)
-        }
-        var answer: Answer
-        if wantsCSV {
-            answer = Answer(csvOf: episodes, names: names)
-        } else {
-            var json = JSONWriter(capacity: 256 + episodes.count * 320)
-            json.array(await node.archive.linked(episodes)) { $0.write($1, names: names) }
-            answer = Answer(json: json, headers: [.cacheControl: "no-store"])
-        }
-        answer.headers[.truncated] = cutAfter.map { "\($0)" }
+        let found = try await asking { () async throws(StoreError) in try await node.archive.anomalies(query) }
+        let episodes = wantsCSV ? found.episodes : await node.archive.linked(found.episodes)
+        var answer = wantsCSV ? Answer(csvOf: episodes, names: names) : Answer(jsonOf: episodes, names: names)
+        answer.headers[.truncated] = found.cutAfter.map { "\($0)" }
         return answer
+    }
+}
+
+extension Answer {
+    fileprivate init(jsonOf episodes: [AnomalyEpisode], names: NameCatalogue) {
+        var json = JSONWriter(capacity: 256 + episodes.count * 320)
+        json.array(episodes) { $0.write($1, names: names) }
+        self.init(json: json, headers: [.cacheControl: "no-store"])
     }
 }
