@@ -145,6 +145,13 @@ package struct Detector: Hashable, Sendable {
         return Assessment(score: Self.score(raw: Self.lastingRaw), reason: reason)
     }
 
+    /// The verdict on a reading that adds nothing to the one before.
+    func continuing(_ before: Assessment, _ state: inout DetectorState) -> Assessment {
+        var found = before.reason == nil ? before : lasting(at: state.lastTime, &state)
+        (found.isOfRate, found.usual) = (before.isOfRate, before.usual)
+        return found
+    }
+
     /// A sensor's error ends no alarm.
     private func keepingAlarm(at time: Instant, _ state: inout DetectorState) -> Assessment {
         let found = lasting(at: time, &state)
@@ -232,7 +239,7 @@ package struct Detector: Hashable, Sendable {
         score > 0.5 ? .anomaly : .normal
     }
 
-    private static let usual = Assessment(score: 0, reason: nil)
+    static let usual = Assessment(score: 0, reason: nil)
     private static let notFinite = Assessment(score: score(raw: EWMAResidual.deviationsMax), reason: .notFinite)
 
     /// The short-term residual, down-weighted if it is common for the metric.

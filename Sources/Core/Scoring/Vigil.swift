@@ -19,6 +19,7 @@ struct Vigil: Hashable, Sendable {
     var late: LateRun?
     var lateFaults = LateFaults()
     @IndirectOptional var unpolled: UnpolledRecords?
+    @IndirectOptional var lateVerdicts: LateVerdicts?
     /// Whether the saved state lacks a span of late readings.
     var hasUnsavedSpan = false
     /// From an import's last reading to the first live one, for an hour. Imports have late verdicts too, but raise no alarm.
@@ -49,6 +50,7 @@ struct Vigil: Hashable, Sendable {
     mutating func take(_ reading: SeriesState.Arrival, after time: Instant?, _ now: Moment) {
         if late?.isOver(at: now) == true { late = nil }
         if unpolled?.isOver(at: reading.receivedAt) == true { unpolled = nil }
+        if lateVerdicts?.isOver(at: reading.receivedAt) == true { lateVerdicts = nil }
         lateFaults.forget(before: reading.time.advanced(byMicroseconds: -ReadingBatch.bufferedAgeMax))
         if reading.time.microseconds(since: afterImport?.upperBound ?? reading.time) > AnomalyEpisode.gapMax {
             afterImport = nil

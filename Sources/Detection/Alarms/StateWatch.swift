@@ -11,6 +11,12 @@ package struct StateWatch: Hashable, Sendable {
         var lasted: Int64 = 0
     }
 
+    /// An occurrence of a state in late readings.
+    package struct LateStay: Hashable, Sendable {
+        package let isRare: Bool
+        package let isCounted: Bool
+    }
+
     package static let model = ModelID.states
     /// A state that occurs more often than this is normal.
     private static let timesMax: UInt8 = 3
@@ -49,17 +55,36 @@ package struct StateWatch: Hashable, Sendable {
     package mutating func take(
         _ value: Double, at time: Instant, after last: (value: Double, time: Instant)?, isLate: Bool
     ) -> Verdict? {
-        if let last, let index = states.firstIndex(where: { $0.value == last.value }) {
-            states[index].lasted += min(max(0, time.microseconds(since: last.time)), .max - states[index].lasted)
-        }
+        if let last { spend(time.microseconds(since: last.time), in: last.value) }
         guard isState(value) else {
             (hasNumbers, isRare) = (true, false)
             return nil
         }
         if value != last?.value { isRare = enter(value, at: time) }
-        guard isRare else { return Verdict(result: .normal, score: 0, model: Self.model, isLate: isLate) }
-        return Verdict(result: .anomaly, score: Self.rareScore, model: Self.model, isLate: isLate)
-            .with(.rare(state: Int64(value)))
+        return Self.verdict(on: value, isRare: isRare, isLate: isLate)
+    }
+
+    package static func verdict(on state: Double, isRare: Bool, isLate: Bool) -> Verdict {
+        guard isRare else { return Verdict(result: .normal, score: 0, model: model, isLate: isLate) }
+        return Verdict(result: .anomaly, score: rareScore, model: model, isLate: isLate)
+            .with(.rare(state: Int64(state)))
+    }
+
+    package mutating func spend(_ microseconds: Int64, in state: Double) {
+        guard let index = states.firstIndex(where: { $0.value == state }) else { return }
+        states[index].lasted += min(max(0, microseconds), .max - states[index].lasted)
+    }
+
+    /// Takes the start of a state in late readings. It counts only after the state's last start, since it may be resent.
+    package mutating func enter(late value: Double, at time: Instant) -> LateStay {
+        guard let state = states.first(where: { $0.value == value }), time <= state.cameAt else {
+            return LateStay(isRare: enter(value, at: time), isCounted: true)
+        }
+        return LateStay(isRare: isRare(state, atAge: time.microseconds(since: since)), isCounted: false)
+    }
+
+    private func isRare(_ state: State, atAge age: Int64) -> Bool {
+        age >= Self.learnsFor && state.times <= Self.timesMax && state.lasted < age / Self.rareOneIn
     }
 
     /// - Returns: Whether the state is rare.
@@ -82,7 +107,7 @@ package struct StateWatch: Hashable, Sendable {
         states[index].cameAt = time
         // A state of the first day, such as a short defrost, may return too often to count as separate occurrences.
         if age < Self.learnsFor, state.times > 0 { states[index].times = min(state.times, Self.timesMax) + 1 }
-        return age >= Self.learnsFor && states[index].times <= Self.timesMax && state.lasted < age / Self.rareOneIn
+        return isRare(states[index], atAge: age)
     }
 
     /// Makes the present state normal at an operator's request.

@@ -58,6 +58,9 @@ struct Contact: Hashable, Sendable {
         return times <= Self.timesMax && rareReadings < Self.rarePart * readings
     }
 
+    /// Moves what it remembers by so many microseconds, so that it forgets nothing.
+    mutating func shift(by step: Int64) { cameAt = cameAt.advanced(byMicroseconds: step) }
+
     mutating func code(with coder: inout some StateCoder) {
         var values = (usual: usual ?? 0, rare: rare ?? 0)
         coder.code(&values.usual)

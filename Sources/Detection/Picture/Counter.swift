@@ -93,6 +93,11 @@ struct Counter: Hashable, Sendable {
         return restart(at: value, time, .rate(new))
     }
 
+    /// Goes on from another total, which is no fall and no rise.
+    mutating func resume(at value: Double, _ time: Instant) {
+        (last, lastTime, base, baseTime, hasJumped) = (value, time, value, time, false)
+    }
+
     /// - Returns: nil if the counter runs backwards, which its rate is to show.
     private mutating func fall(from last: Double, to value: Double, at time: Instant, isProven: Bool) -> Step? {
         let isReset = value >= 0 && value < Self.resetPart * last && (isKnown || risesOfRun >= Self.risesOfRunMin)
