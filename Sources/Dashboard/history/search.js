@@ -36,17 +36,17 @@ async function newest(filter, before, limit) {
  * @returns {Promise<HistoryPage>}
  */
 export async function findPage(filter) {
-  const { entries: first, isCut } = await newest(filter, filter.before, PAGE_LENGTH + 1);
-  let entries = first;
+  let { entries, isCut } = await newest(filter, filter.before, PAGE_LENGTH + 1);
   if (entries.length === 0) return { entries, isCut };
   const oldest = startOf(entries[entries.length - 1]);
   if (entries.length > PAGE_LENGTH) {
     if (startOf(entries[0]) > oldest) return { entries: entries.filter((entry) => startOf(entry) > oldest), older: oldest + 1, isCut };
-    entries = (await newest(filter, filter.before, lengthMax(filter))).entries.filter((entry) => startOf(entry) >= oldest);
+    ({ entries, isCut } = await newest(filter, filter.before, lengthMax(filter)));
+    entries = entries.filter((entry) => startOf(entry) >= oldest);
   }
   // A short answer does not prove the end: the node merges rows after it has applied the limit.
-  const hasOlder = (await newest(filter, oldest, PAGE_LENGTH)).entries.length > 0;
-  return { entries, older: hasOlder ? oldest : undefined, isCut };
+  const rest = await newest(filter, oldest, PAGE_LENGTH);
+  return { entries, older: rest.entries.length > 0 || rest.isCut ? oldest : undefined, isCut };
 }
 
 /**
