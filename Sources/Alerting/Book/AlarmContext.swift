@@ -6,8 +6,9 @@ import Telemetry
 struct AlarmContext: Hashable, Sendable {
     var settings: AlertSettings
     var names = NameCatalogue()
-    var valueLimits = LimitIndex() { didSet { knowsLimits = true } }
-    private var knowsLimits = false
+    var valueLimits = LimitIndex() { didSet { knownLimits = valueLimits } }
+    /// Nil while the node has no plant. It must not take a limit for removed then.
+    private(set) var knownLimits: LimitIndex?
     var activeDevices = 0
     var sendingSince = Instant.distantPast
     /// The troubles that may explain silences.
@@ -59,14 +60,11 @@ struct AlarmContext: Hashable, Sendable {
         return isPaused(Alert(early, fate: .unwanted), at: time) ? fault : early
     }
 
-    /// A node that has no plant yet must not take a limit for removed.
-    func isUnguarded(_ series: Series) -> Bool { knowsLimits && valueLimits.limits(of: series).isEmpty }
+    func isUnguarded(_ series: Series) -> Bool { knownLimits?.limits(of: series).isEmpty == true }
 
-    func holdsLimits(_ value: Double, of series: Series) -> Bool {
-        knowsLimits && !valueLimits.limits(of: series).areBroken(by: value)
+    func holdsLimits(_ row: LiveReading) -> Bool {
+        knownLimits?.limits(of: row.series).areBroken(by: row.metric.value) == false
     }
-
-    func holdsLimits(_ row: LiveReading) -> Bool { holdsLimits(row.metric.value, of: row.series) }
 
     /// Whether it breaks a limit, or is the silence of something that has one.
     func isWatched(_ episode: AnomalyEpisode) -> Bool {

@@ -65,8 +65,6 @@ struct HeldEpisode: Hashable, Sendable {
 }
 
 extension AnomalyEpisode {
-    func isBefore(_ other: AnomalyEpisode) -> Bool { (start, id) < (other.start, other.id) }
-
     /// The time that an alarm must reach to have this anomaly's worst reading. An owner's record counts only with that, because
     /// the store gives it no end if a fault on the other side follows.
     /// - Returns: nil for a time ahead. The readings of a clock that went back lie in alarms that they are no part of.

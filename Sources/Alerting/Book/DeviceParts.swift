@@ -60,7 +60,7 @@ struct DeviceParts {
     /// Held episodes in the order in which to send them: of one device, the one that should lead comes first.
     func ranked(_ due: [HeldEpisode], _ step: Step) -> [HeldEpisode] {
         var firsts: [DeviceID: Int] = [:]
-        return due.enumerated().map { index, one in
+        let ranked = due.enumerated().map { index, one in
             let entry = lines[one.line].first { $0.fate == .held && $0.episode.start == one.start }
             let first = firsts[one.line.series.device] ?? index
             firsts[one.line.series.device] = first
@@ -68,8 +68,10 @@ struct DeviceParts {
             let priority = Int(context.priority(of: entry, at: step.time).rawValue)
             return ((first, 1, -priority, -entry.episode.weight, index), one)
         }.sorted { (one: (rank: (Int, Int, Int, Double, Int), HeldEpisode), other) in one.rank < other.rank }.map(\.1)
+        // The episodes of one series keep their order, or an earlier one would join the alarm of a later one.
+        var queues = Dictionary(grouping: due.reversed(), by: \.line)
+        return ranked.compactMap { queues[$0.line]?.popLast() }
     }
-
 }
 
 extension AnomalyEpisode {

@@ -12,9 +12,7 @@ extension AnomalyEpisode {
     /// - Parameter rows: newest first.
     /// - Returns: the episodes, latest start first.
     package static func episodes(of rows: [AnomalyRow]) -> [AnomalyEpisode] {
-        RowRun.merged(rows.reversed().lazy.map(RowRun.init)).map(\.episode).sorted {
-            ($1.start, $1.id) < ($0.start, $0.id)
-        }
+        RowRun.merged(rows.reversed().lazy.map(RowRun.init)).map(\.episode).sorted { $1.isBefore($0) }
     }
 
     /// Merges episodes that recur soon after ending, as alarms do (docs/develop/decisions/0027).
@@ -23,7 +21,7 @@ extension AnomalyEpisode {
         var joined: [AnomalyEpisode] = []
         /// The index of each series' last episode, and its reported score.
         var last: [Series: (place: Int, score: Double)] = [:]
-        for episode in episodes.sorted(by: { ($0.start, $0.id) < ($1.start, $1.id) }) {
+        for episode in episodes.sorted(by: { $0.isBefore($1) }) {
             if let (place, score) = last[episode.series], joined[place].isFollowed(by: episode, score: score) {
                 let old = joined[place]
                 joined[place] = old.with(peakOf: episode.score > old.score ? episode : nil, end: episode.end)

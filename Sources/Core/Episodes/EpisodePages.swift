@@ -28,7 +28,7 @@ package struct EpisodePages {
     /// Latest start first.
     package var episodes: [AnomalyEpisode] {
         let found = dated(AnomalyEpisode.joined(runs.map(\.episode)))
-        return (found + faults(besides: found)).sorted { ($1.start, $1.id) < ($0.start, $0.id) }
+        return (found + faults(besides: found)).sorted { $1.isBefore($0) }
     }
 
     /// The verdicts on a late fault's readings were given without their neighbours.

@@ -80,7 +80,7 @@ package struct LiveEpisodes: Hashable, Sendable {
         Self.forgetOldest(of: &open)
         Self.forgetOldest(of: &silences)
         Self.forgetOldest(of: &seriesSilences)
-        return (ended + changed.values + silent.values).sorted { ($0.start, $0.id) < ($1.start, $1.id) }
+        return (ended + changed.values + silent.values).sorted { $0.isBefore($1) }
     }
 
     /// Ends the episodes whose readings an owner has taken back. Call it before `take` for the same batch.

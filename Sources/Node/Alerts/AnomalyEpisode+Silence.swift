@@ -21,7 +21,7 @@ extension AnomalyEpisode {
         of episodes: [AnomalyEpisode], _ silences: [Silence], limit: Int, at now: Instant
     ) -> [AnomalyEpisode] {
         let all = episodes + silences.map { AnomalyEpisode($0, at: now) }
-        return Array(all.sorted { ($1.start, $1.id) < ($0.start, $0.id) }.prefix(limit))
+        return Array(all.sorted { $1.isBefore($0) }.prefix(limit))
     }
 
     /// The duration in microseconds: by the device's clock if the silence has ended, otherwise by the nodes' clocks. It

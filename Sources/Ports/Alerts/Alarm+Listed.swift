@@ -6,7 +6,8 @@ extension Alarm {
     /// two partitioned nodes recorded under different ids appears once.
     ///
     /// Notified alarms are never merged with unnotified ones.
-    package static func listed(_ alarms: [Alarm], _ shelvings: [Shelving]) -> [Alarm] {
+    /// - Parameter limits: The present ones, if they are known.
+    package static func listed(_ alarms: [Alarm], _ shelvings: [Shelving], under limits: LimitIndex? = nil) -> [Alarm] {
         let shelved = Dictionary(grouping: shelvings, by: \.device)
         let all = alarms.map { alarm in
             var alarm = alarm
@@ -19,13 +20,15 @@ extension Alarm {
         var last: [Line: Int] = [:]
         // An alarm that has returned after a swing outlasts the one of the other side.
         var outlasting: [Line: Int] = [:]
-        for alarm in all.sorted(by: { ($0.alert.episode.start, $0.id) < ($1.alert.episode.start, $1.id) }) {
+        for alarm in all.sorted(by: { $0.alert.episode.isBefore($1.alert.episode) }) {
             let lines = Line.all(of: alarm.alert)
             let across = lines.compactMap { outlasting[$0] }.filter {
                 listed[$0].alert.episode.overlaps(alarm.alert.episode)
             }
-            let place = Set(lines.compactMap { last[$0] } + across).filter { listed[$0].isSame(asLater: alarm.alert) }
-                .max()
+            let place = Set(lines.compactMap { last[$0] } + across).filter {
+                listed[$0].isSame(asLater: alarm.alert, limits)
+            }
+            .max()
             for line in lines {
                 guard let old = last.updateValue(place ?? listed.count, forKey: line), listed[old].isOver,
                     listed[old].alert.episode.isOnOtherSide(of: alarm.alert.episode)
@@ -45,10 +48,14 @@ extension Alarm {
         var last: [Series: Int] = [:]
         for index in alarms.indices {
             let new = alarms[index].alert.episode
-            guard new.kind == .anomaly, new.strand == .main, let old = last.updateValue(index, forKey: new.series),
-                let end = alarms[old].alert.episode.end
+            guard new.kind == .anomaly, new.strand == .main, let old = last.updateValue(index, forKey: new.series)
             else { continue }
-            alarms[old].isReplaced = new.start.microseconds(since: end) < alarms[old].alert.offDelay
+            if let end = alarms[old].alert.episode.end {
+                if new.start.microseconds(since: end) < alarms[old].alert.offDelay { alarms[old].isReplaced = true }
+            } else if new.end != nil, alarms[old].alert.fate == alarms[index].alert.fate {
+                // A series has one active alarm, so the later one does not wait out its off-delay beside an open one.
+                (alarms[index].isReplaced, last[new.series]) = (true, old)
+            }
         }
     }
 
@@ -59,7 +66,7 @@ extension Alarm {
     /// Maximum gap, in microseconds, between two records of one incident whose senders saw different devices.
     private static let twinsApartMax: Int64 = 20_000_000
 
-    private func isSame(asLater other: Alert) -> Bool {
+    private func isSame(asLater other: Alert, _ limits: LimitIndex?) -> Bool {
         if alert.cause == .system {
             return isOver == (other.episode.end != nil) && alert.episode.overlaps(other.episode)
         }
@@ -69,7 +76,7 @@ extension Alarm {
             if isOver, other.episode.end == nil, alert.through >= other.through { return false }
             // Joined, a more urgent alarm that is over would vanish.
             if !isOver, other.episode.end != nil, other.priority > alert.priority { return false }
-            return alert.episode.isFollowed(by: other.episode, score: alert.episode.score)
+            return alert.episode.isListed(with: other.episode, under: limits)
         }
         return other.episode.start.microseconds(since: alert.through) <= Self.twinsApartMax
     }
@@ -145,6 +152,17 @@ extension Alarm {
 }
 
 extension AnomalyEpisode {
+    /// Whether the list shows this row and a later one as one alarm.
+    package func isListed(with later: AnomalyEpisode, under limits: LimitIndex?) -> Bool {
+        isFollowed(by: later, score: score) && !isOutlived(by: later, under: limits)
+    }
+
+    /// Whether this alarm of a limit has ended, and a later value is unusual within all limits, as when that one has gone.
+    package func isOutlived(by later: AnomalyEpisode, under limits: LimitIndex?) -> Bool {
+        kind == .anomaly && isWatchedFault && !later.isWatchedFault && end ?? .distantFuture <= later.start
+            && limits?.limits(of: series).allSatisfy { $0.holds(later.value) } == true
+    }
+
     /// Sets `alarm` to the listed alarm of the same series and time, or else to the incident that the episode is part of.
     package static func linked(_ episodes: [AnomalyEpisode], to alarms: [Alarm]) -> [AnomalyEpisode] {
         let bySeries = Dictionary(grouping: alarms.map(\.alert.episode), by: \.series)

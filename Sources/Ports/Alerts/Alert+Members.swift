@@ -65,14 +65,17 @@ extension Alert {
 
 extension Alarm {
     /// Sets `members`: the devices that are still affected, or all once the incident is over.
-    package mutating func list(members all: [DeviceID: IncidentMember]) {
-        members = all.compactMap { [isOver] in isOver || $1.end == nil ? $0 : nil }.sorted()
+    package mutating func list(members all: [DeviceID: IncidentMember]) { members = affected(among: all) }
+
+    private func affected(among all: [DeviceID: IncidentMember]) -> [DeviceID] {
+        all.compactMap { isOver || $1.end == nil ? $0 : nil }.sorted()
     }
 
-    /// One member for each place and each way in which the selectors treat them.
+    /// One affected member for each place and each way in which the selectors treat them. If none is left, all count.
     package func distinctMembers(by selectors: [Selector], names: NameCatalogue) -> [DeviceID] {
         var found: [Place?: [[Bool]: DeviceID]] = [:]
-        for device in members ?? alert.members.keys.sorted() {
+        let affected = members ?? affected(among: alert.members)
+        for device in affected.isEmpty ? alert.members.keys.sorted() : affected {
             let subject = selectors.isEmpty ? Selector.Subject(device) : names.subject(ofAlarm: device)
             found[names.places[device], default: [:]][selectors.map { $0.covers(subject) }] = device
         }

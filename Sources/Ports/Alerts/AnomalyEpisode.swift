@@ -68,4 +68,7 @@ package struct AnomalyEpisode: Hashable, Sendable {
     }
 
     package var reason: String { finding.reason }
+
+    /// The order of episodes in every list.
+    package func isBefore(_ other: AnomalyEpisode) -> Bool { (start, id) < (other.start, other.id) }
 }

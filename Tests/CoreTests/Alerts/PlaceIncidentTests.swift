@@ -116,6 +116,18 @@ private struct Chain {
         #expect(chain.listed.contains("d25"))
     }
 
+    @Test(arguments: [true, false]) func onlyAWarmMemberRingsTheShopThatItMovesTo(isRepaired: Bool) {
+        var chain = Chain(Array(repeating: "X/North", count: 6), rules: Self.managers)
+        chain.pass(10, hearing: Self.thaws(0..<6))
+        chain.pass(70, hearing: isRepaired ? Self.thaws([0], until: 10) : [])
+        chain.bench.core.names = chain.bench.core.names.applying([
+            NameEntry(DeviceID(unchecked: "d0"), .place, "X/South")
+        ])
+        chain.pass(70)
+        #expect(chain.heard(by: "a").count == 1)
+        #expect(chain.heard(by: "b").count == (isRepaired ? 0 : 1))
+    }
+
     @Test func theThawsInTheUploadOfAShopAreOneIncident() {
         var chain = Chain(Self.shops)
         chain.pass(100, hearing: (0..<6).flatMap { Self.thaws([$0], at: 60 * $0 - 9_000, until: -8_500) })

@@ -54,6 +54,7 @@ import Testing
                 Step(.restore, 361, 598, 725), Step(.removeLimit, 129, 487, 156), Step(.removeLimit, 791, 442, 357),
             ]
         ),
+        "the room of an incident's replaced member moves": (2, Step.schedule(seed: 1_038, count: stepsCount)),
         "a warm sensor is deleted": (3, [Step(.fallback, 606, 489, 471), Step(.closeShop, 29, 8, 828)]),
         "a replaced member of an incident, after a restart": (
             2,

@@ -7,7 +7,7 @@ extension PlantWorld {
     private static let settled = 120 * second
 
     /// The alarms that `GET /alarms` lists, including ended ones.
-    private var listed: [Alarm] { Alarm.listed(Array(store.alarms.values), []) }
+    private var listed: [Alarm] { Alarm.listed(Array(store.alarms.values), [], under: limits) }
 
     private func expect(_ isSo: Bool, _ fault: @autoclosure () -> String, of device: DeviceID) {
         guard !isSo else { return }
@@ -78,7 +78,8 @@ extension PlantWorld {
             let device = alarm.alert.episode.series.device
             let events = received.filter { $0.alert == id }.map(\.event)
             expect(alarm.acknowledgement == acknowledged[id], "an acknowledgement is lost", of: device)
-            expect(events.contains(.start), "a start was not sent", of: device)
+            // A new sender numbers the first start if its predecessor may have used the plain id.
+            expect(events.contains { !$0.isEnd }, "a start was not sent", of: device)
             expect(events.contains(where: \.isEnd) || !alarm.isOver, "an end was not sent", of: device)
         }
     }
