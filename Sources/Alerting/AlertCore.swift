@@ -52,8 +52,9 @@ package struct AlertCore: Hashable, Sendable {
     package var names: NameCatalogue {
         get { book.context.names }
         set {
-            hasLostPlace =
-                exchange(&book.context.names, with: newValue).places.count > newValue.places.count || hasLostPlace
+            let old = exchange(&book.context.names, with: newValue)
+            guard old.digest != newValue.digest else { return }
+            hasLostPlace = hasLostPlace || old.places.contains { device, _ in newValue.places[device] == nil }
         }
     }
     /// The value limits, which give a silence its priority. The driver keeps them current once it has the plant.
@@ -173,6 +174,7 @@ package struct AlertCore: Hashable, Sendable {
     private mutating func take(_ look: AlertPoll, _ step: inout Step) {
         watch.note(look, book.context, step)
         guard isSender else { return }
+        if !look.request.unsettled.isEmpty { messenger.outbox.forgetPending(missingIn: look) }
         recall(look, &step)
         if look.request.isFull { activeDevices = look.activeDevices }
         // The live feed may have brought a newer reading while the poll was on its way.

@@ -222,9 +222,9 @@ package final class DeliveryPlan {
         let others = settings.targets.filter { !settings.ruleIndex[$0].hasWait }
         let isAboutToBeTold = told.isEmpty && others.contains { if case .start = owed(to: $0) { true } else { false } }
         guard let first = isAboutToBeTold ? time : told.map(\.made).min() else { return start }
-        // A wait does not begin anew when another receiver comes on duty.
+        // A wait does not begin anew when another receiver comes on duty, also if it runs out at that very moment.
         let hasBegun =
-            (0..<wait).contains(first.microseconds(since: start))
+            (0..<wait + limits.lookEvery).contains(first.microseconds(since: start))
             && others.allSatisfy { obstacle(to: $0, at: start) != nil }
         return hasBegun ? start : first
     }

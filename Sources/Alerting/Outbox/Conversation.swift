@@ -112,7 +112,12 @@ package struct Conversation: Hashable, Sendable {
         let last = messages.filter { $0.key.event.number != nil }.max { $0.created < $1.created }
         let leap = isOwn || hasLeapt ? 0 : Self.leaps.lowerBound + random.draw(below: Self.leaps.count)
         hasLeapt = true
-        return AlertDelivery.Event(after: last?.key.event, skipping: leap, isEnd: named.isEnd)
+        // Two senders may have leapt to nearby numbers. The store would refuse a used one for ever.
+        let used = Set(messages.compactMap(\.key.event.number))
+        let next = (leap...leap + used.count).lazy.map {
+            AlertDelivery.Event(after: last?.key.event, skipping: $0, isEnd: named.isEnd)
+        }
+        return next.first { !used.contains($0.number ?? 0) } ?? named
     }
 
     /// Adds a message, or news of one. A finished message stays finished.
@@ -131,6 +136,10 @@ package struct Conversation: Hashable, Sendable {
         let old = message.created.advanced(byMicroseconds: -AlertRetention.supersededKept)
         let heard = messages.last { $0.state == .delivered }?.key
         messages.removeAll { $0.key.event.number != nil && $0.state != .pending && $0.created < old && $0.key != heard }
+    }
+
+    mutating func forgetPending(allBut kept: Set<AlertDelivery.Key>) {
+        messages.removeAll { $0.state == .pending && !kept.contains($0.key) }
     }
 
     /// Releases 0.1 and 0.2 did not record when a message was finished.

@@ -58,12 +58,15 @@ struct Conversations: Hashable, Sendable {
     }
 
     /// Another sender may have finished a message, and the store may have dropped it since. It would block all later ones.
-    mutating func forgetPending(allBut kept: Set<AlertDelivery.Key>) {
-        for alert in unsettled {
-            all[alert] = self[alert].mapValues {
-                Conversation($0.messages.filter { $0.state != .pending || kept.contains($0.key) })
-            }
-        }
+    mutating func forgetPending(of alerts: [AlertID], allBut kept: Set<AlertDelivery.Key>) {
+        for alert in alerts { for target in self[alert].keys { all[alert]?[target]?.forgetPending(allBut: kept) } }
+    }
+
+    /// A node that becomes the sender again knows no more than the messages of its unsettled alerts.
+    mutating func resume(keeping kept: Set<AlertDelivery.Key>) {
+        let alerts = unsettled
+        forgetPending(of: alerts, allBut: kept)
+        for alert in alerts { all[alert] = self[alert].mapValues { Conversation($0.messages) } }
     }
 
     mutating func forget(where isGone: (AlertID) -> Bool) { all = all.filter { !isGone($0.key) } }

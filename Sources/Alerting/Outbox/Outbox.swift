@@ -48,7 +48,7 @@ struct Outbox: Hashable, Sendable {
 
     mutating func send(since time: Instant?) {
         sendingSince = time
-        if time != nil { conversations.forgetPending(allBut: Set(pending.keys)) }
+        if time != nil { conversations.resume(keeping: Set(pending.keys)) }
         for index in lanes.indices { lanes.values[index].failingSince = nil }
         leaveStoredToSuccessor()
     }
@@ -132,6 +132,10 @@ struct Outbox: Hashable, Sendable {
         conversations.add(message, isStored: true)
     }
 
+    mutating func forgetPending(missingIn look: AlertPoll) {
+        conversations.forgetPending(of: look.request.unsettled, allBut: Set(pending.keys).union(look.told.map(\.key)))
+    }
+
     /// Resumes a delivery left by a previous sender or an earlier process run.
     mutating func restore(_ delivery: AlertDelivery, _ step: inout Step) {
         let key = delivery.key
@@ -163,16 +167,16 @@ struct Outbox: Hashable, Sendable {
     mutating func post(to target: AlertTarget, _ step: inout Step) {
         var lane = lanes.removeValue(forKey: target.id) ?? Lane()
         defer { lanes[target.id] = lane }
-        let room = (lane.isWell && target.spacing == 0 ? limits.postsMax : 1) - lane.inFlight
         let isRemoved = removed.contains(target.id)
-        guard room > 0, lane.isOpen(at: step.moment), !target.forgets || isRemoved || step.moment < lane.repeatAt
+        guard lane.hasRoom(for: target, limits), lane.isOpen(at: step.moment),
+            !target.forgets || isRemoved || step.moment < lane.repeatAt
         else { return }
         if lane.turns.isEmpty {
             lane.turns = pending.values.lazy.filter { $0.delivery.key.target == target.id }
                 .compactMap { [self, step] in turn(of: $0, at: step.moment) }.sorted(by: >)
         }
-        let inFlightMax = lane.inFlight + room
-        while lane.inFlight < inFlightMax, let key = lane.turns.popLast()?.key, let outgoing = pending[key] {
+        while lane.hasRoom(for: target, limits), let key = lane.turns.popLast()?.key, let outgoing = pending[key] {
+            guard !outgoing.isInFlight, !lane.inFlight.contains(key) else { continue }
             if isRemoved, outgoing.receipt == nil, !key.event.isEnd || conversations[key]?.needs(end: key) != true {
                 withdraw(outgoing.delivery, step)
                 continue
@@ -185,7 +189,7 @@ struct Outbox: Hashable, Sendable {
             }
             for one in [outgoing.delivery] + others { pending[one.key]?.isInFlight = true }
             pending[key]?.others = others.map(\.key)
-            lane.inFlight += 1
+            lane.inFlight.insert(key)
             step.effects.append(.post(outgoing.request(with: others, limits, at: step.moment)))
         }
     }
@@ -226,10 +230,10 @@ struct Outbox: Hashable, Sendable {
             lanes[key.target]?.isRepeating = false
             return pause(key.target, after: answer, step)
         }
+        lanes[key.target]?.inFlight.remove(key)
         guard let first = pending[key], first.isInFlight else { return }
         pause(key.target, after: answer, step)
         var lane = lanes.removeValue(forKey: key.target) ?? Lane()
-        lane.inFlight = max(0, lane.inFlight - 1)
         for one in [key] + first.others {
             note(answer, to: one, in: &lane, &step)
             if let due = pending[key]?.due { pending[one]?.due = due }
@@ -254,7 +258,8 @@ struct Outbox: Hashable, Sendable {
         switch outcome {
         case .delivered:
             if !lane.isWell {
-                hurry(key.target, step)
+                // A receiver that works again need not wait for the back-off of its other messages.
+                for other in pending.keys.filter({ $0.target == key.target }) { pending[other]?.due = step.moment }
                 (lane.turns, lane.failingSince) = ([], nil)
             }
             if wasWithheld { lane.noteQuota(isShort: false, limits, at: step.time) }
@@ -267,11 +272,6 @@ struct Outbox: Hashable, Sendable {
         case .replaced: withdraw(outgoing.delivery, step)
         case .awaited: if !wasAwaited { writes.add(outgoing.delivery, isKnown: outgoing.isRecorded, limits) }
         }
-    }
-
-    /// A receiver that works again need not wait for the back-off of its other messages.
-    private mutating func hurry(_ target: String, _ step: Step) {
-        for key in pending.keys.filter({ $0.target == target }) { pending[key]?.due = step.moment }
     }
 
     private mutating func pause(_ target: String, after answer: PostAnswer, _ step: Step) {

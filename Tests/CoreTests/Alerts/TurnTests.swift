@@ -193,6 +193,38 @@ struct TurnTests {
         #expect(Alarm.listed([deleted, Alarm(Alert(next, fate: .told))], []).count == 2)
     }
 
+    @Test func anUnusualValueUnderAWiderLimitIsListedAsSuch() throws {
+        var site = SiteBench(Self.limit(high: 8))
+        site.hear(9)
+        site.see()
+        site.hear(4, for: 70)
+        let plain = AlertBench.episode("d", 600)
+        let limit = try #require(site.alarm)
+        let unusual = AnomalyEpisode(
+            id: "unusual", kind: .anomaly, series: limit.alert.episode.series, start: plain.start, peak: plain.peak,
+            end: nil, score: plain.score, value: 9, finding: plain.finding, model: plain.model)
+        let rows = [limit, Alarm(Alert(unusual, fate: .told))]
+        #expect(Alarm.listed(rows, [], under: site.owner.models.limits).count == 1, "two senders wrote one alarm")
+        let listed = Alarm.listed(rows, [], under: LimitIndex([Self.limit(high: 12)]))
+        #expect(listed.map { $0.state(at: plain.start) } == [.ended, .open] && listed.last?.alert.what != .limit)
+    }
+
+    @Test func aMessageThatTheStoreHasDroppedBlocksNoEnd() {
+        var bench = AlertBench.sender()
+        let episode = AlertBench.episode("d", 0)
+        bench.give(.heard([episode]))
+        bench.wait(40)
+        #expect(bench.deliverAll().count == 1)
+        let key = AlertDelivery.Key(alert: episode.id, event: .firstNumbered, target: AlertBench.target.id)
+        let others = AlertDelivery(key: key, body: [], created: bench.time, next: bench.time)
+        bench.answerLook { $0.told = [others] }
+        bench.give(.heard([AlertBench.episode("d", 0, 30)]))
+        bench.wait(40)
+        bench.answerLook()
+        bench.wait(1)
+        #expect(bench.deliverAll().map { $0.hasSuffix("/end") } == [true])
+    }
+
     @Test func eachEndInABacklogKeepsItsReason() {
         var bench = AlertBench.sender()
         bench.give(.heard([AlertBench.episode("d", 0)]))

@@ -31,6 +31,8 @@ package class AlarmWorld {
     static let step = 2
     /// An idle sender needs a tick only this often, in seconds, which keeps a seed cheap.
     static let idleTick = 20
+    /// The most answers that one event may lead to while no time passes.
+    private static let eventsMax = 2_000
 
     /// The failed checks.
     package private(set) var findings: [String] = []
@@ -131,10 +133,12 @@ package class AlarmWorld {
     }
 
     final func give(_ event: AlertCore.Event, to index: Int) {
-        var (events, isBusy) = ([event][...], false)
+        var (events, isBusy, count) = ([event][...], false, 0)
         // Within a step the senders act in turn, and the times of their messages say so.
         let (moment, wall, life) = (moment, wall.advanced(byMicroseconds: Int64(index) * 1_000), senders[index].life)
         while let event = events.popFirst().map(altered) {
+            count += 1
+            guard count <= Self.eventsMax else { return expect(false, "a sender does not come to rest: at \(age) s") }
             for effect in senders[index].core?.handle(event, now: moment, at: wall) ?? [] {
                 if case .look = effect {} else { isBusy = true }
                 if case .note(let note) = effect {
