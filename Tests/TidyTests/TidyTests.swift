@@ -93,7 +93,7 @@ import Testing
             "IngestCore": 1_397,
             "MembershipCore": 820,
             "Scoring": 1_010,
-            "SeriesState": 891,
+            "SeriesState": 887,
             "SlotCore": 906,
             "World": 1_512,
         ])

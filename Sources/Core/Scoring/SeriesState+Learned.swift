@@ -3,60 +3,27 @@ package import Telemetry
 
 /// Chooses what judges a reading besides its limits: the detector, the watch of states, or nothing.
 extension SeriesState {
-    /// Call it before the state takes the reading.
+    /// Call it before the state takes the reading as its newest. `LateVerdicts` judges the others.
     /// - Returns: Also whether the series stays out of its device's panel.
-    mutating func learnedVerdict(
-        on reading: Arrival, of series: Series, isLate: Bool, _ models: inout ModelRegistry
-    ) -> (verdict: Verdict, isApart: Bool) {
+    mutating func learnedVerdict(on reading: Arrival, of series: Series, _ models: inout ModelRegistry) -> (
+        verdict: Verdict, isApart: Bool
+    ) {
         func normal(_ model: ModelID) -> (Verdict, Bool) {
-            (Verdict(result: .normal, score: 0, model: model, isLate: isLate || reading.isHistory), true)
+            (Verdict(result: .normal, score: 0, model: model, isLate: reading.isHistory), true)
         }
         guard models.roles.role(of: series) == .watched else { return normal(SeriesRole.storedModel) }
         guard hasStates || StateWord.isCode(reading.value) else {
-            var verdict = detector.verdict(on: reading, of: series, isLate: isLate, &models)
-            if isLate { verdict = replayed(reading, of: series, alone: verdict, &models) }
+            let verdict = detector.verdict(on: reading, of: series, isLate: false, &models)
             return (verdict, verdict.model == Detector.errorModel)
-        }
-        // An import raises no alarm, and a value of the newest reading's time is judged when it replaces that one.
-        if isLate, reading.isHistory || reading.time == time, states?.isState(reading.value) ?? true {
-            return normal(StateWatch.model)
         }
         let last = time.map { (value: value, time: $0) }
         if states == nil { states = StateWatch(since: detector.learnsSince ?? reading.time, last: last) }
-        if isLate {
-            if let verdict = verdict(onLateState: reading) { return (verdict, true) }
-        } else if let verdict = states?.take(reading.value, at: reading.time, after: last, isLate: reading.isHistory) {
+        if let verdict = states?.take(reading.value, at: reading.time, after: last, isLate: reading.isHistory) {
             return (verdict, true)
         }
-        var measured = detector.verdict(on: reading, of: series, isLate: isLate, &models)
-        if isLate { measured = replayed(reading, of: series, alone: measured, &models) }
+        let measured = detector.verdict(on: reading, of: series, isLate: false, &models)
         // Only a normal reading ends the alarm of a rare state.
         return measured.result == .learning ? normal(StateWatch.model) : (measured, true)
-    }
-
-    /// - Parameter alone: The verdict on the late reading's distance from the usual range.
-    private mutating func replayed(_ reading: Arrival, of series: Series, alone: Verdict, _ models: inout ModelRegistry)
-        -> Verdict
-    {
-        guard !reading.isHistory, reading.lag > ReadingBatch.historyAge, alone.model != Detector.errorModel,
-            detector.learnsUntil == nil,
-            case .detector(let rules) = models.rememberedModel(for: series.metric) ?? .detector(.untrained)
-        else { return alone }
-        var verdicts = vigil?.lateVerdicts ?? LateVerdicts()
-        let found = verdicts.judge(reading, by: rules, beside: detector)
-        keepVigil { $0.lateVerdicts = verdicts }
-        return alone.result == .anomaly ? alone : found ?? alone
-    }
-
-    /// - Returns: nil for a measurement.
-    private mutating func verdict(onLateState reading: Arrival) -> Verdict? {
-        guard var watch = states, watch.isState(reading.value) else { return nil }
-        var verdicts = vigil?.lateVerdicts ?? LateVerdicts()
-        let verdict = verdicts.judge(state: reading, in: &watch)
-        states = watch
-        keepVigil { $0.lateVerdicts = verdicts }
-        if verdict.result == .anomaly { unsaved.noteNews() }
-        return verdict
     }
 
     /// Passes a reading on to the comparison with its peers, unless it is a sensor's error.

@@ -116,7 +116,7 @@ package struct SeriesState: Hashable, Sendable {
         let wasBreached = limits.isBreached
         let held = wasBreached ? heldValue : value
         let turn = self.verdict.result == .anomaly ? AlarmTurn(from: self, of: series, by: reading, models) : nil
-        var (verdict, isApart) = learnedVerdict(on: reading, of: series, isLate: false, &models)
+        var (verdict, isApart) = learnedVerdict(on: reading, of: series, &models)
         var measured = reading
         detector.replaceError(&measured)
         if let broken = check(measured, after: held, of: series, models.limits, &watched, now) {
@@ -157,7 +157,7 @@ package struct SeriesState: Hashable, Sendable {
             return verdict
         }
         defer { hear(reading, now) }
-        return learnedVerdict(on: reading, of: series, isLate: true, &models).verdict
+        return LateVerdicts.verdict(on: reading, of: series, in: &self, &models)
     }
 
     /// Decides whether an old reading that is newer than all others is history, and learns from an import.
