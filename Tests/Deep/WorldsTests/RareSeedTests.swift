@@ -45,6 +45,8 @@ import Testing
     @Test(arguments: [1_351_030, 1_351_718, 1_351_445])
     func noReceiverWaitsForGood(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
 
+    @Test func aSecondSenderEndsOnlyTheOccurrenceThatItKnows() { expectNoFinding(in: OracleWorld(seed: 1_402_213)) }
+
     /// Most have a stepped clock and a crash, after which only an owner or a log knows the order of the readings.
     @Test(arguments: [
         3, 941_314, 941_591, 941_654, 941_914, 941_917, 942_096, 942_202, 942_419, 942_678, 943_001, 943_104, 943_145,

@@ -3,8 +3,8 @@ import Telemetry
 
 /// Knows whether the fault that was told with an alarm has gone on without a pause.
 struct OracleEndsJudge {
-    /// When a sender last said of each alarm that it is active, in true seconds.
-    private var toldAt: [AlertID: Int] = [:]
+    /// When a sender said of each alarm that it is active, in true seconds, and of which occurrence.
+    private var told: [AlertID: [(at: Int, through: Instant)]] = [:]
 
     /// Until when an end may wait: for the message of the alarm's start or return, and while the `for` of a new breach runs.
     static func wait(_ id: AlertID, _ receiver: OracleReceiver, in world: OracleWorld) -> Int {
@@ -25,12 +25,15 @@ struct OracleEndsJudge {
     }
 
     mutating func note(_ alert: Alert, _ event: AlertDelivery.Event, at age: Int) {
-        if !event.isEnd { toldAt[alert.id] = alert.episode.end == nil ? age : nil }
+        guard !event.isEnd else { return }
+        told[alert.id] = alert.episode.end == nil ? told[alert.id, default: []] + [(age, alert.through)] : nil
     }
 
     func lasts(_ alert: Alert, in world: OracleWorld) -> Bool {
         let episode = alert.episode
-        guard let told = toldAt[alert.id],
+        // A second sender may not have heard yet of a return that the other has told.
+        let starts = told[alert.id] ?? []
+        guard let told = (starts.last { $0.through <= alert.through } ?? starts.last)?.at,
             let probe = world.plant.probes.firstIndex(where: { $0.series == episode.series })
         else { return false }
         // The sender may have been behind when it told of the alarm, and have meant an earlier fault.
