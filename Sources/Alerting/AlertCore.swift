@@ -60,7 +60,7 @@ package struct AlertCore: Hashable, Sendable {
     /// The value limits, which give a silence its priority. The driver keeps them current once it has the plant.
     package var valueLimits: LimitIndex {
         get { book.context.valueLimits }
-        set { book.context.valueLimits = newValue }
+        set { book.context.knownLimits = newValue }
     }
     package var activeDevices: Int {
         get { book.context.activeDevices }

@@ -61,7 +61,8 @@ struct AlarmBook: Hashable, Sendable {
         let isTaken = taken[heard.id].map { $0 != heard.series } == true
         let episode = isTaken ? heard.with(id: heard.id.with("other"), end: heard.end) : heard
         var entry = AlertEntry(new, .held, touched: step.moment)
-        (entry.episode, entry.isApart, entry.isFromStore) = (episode, isApart, source != .live)
+        entry.episode = context.marked(episode, in: lines[line])
+        (entry.isApart, entry.isFromStore) = (isApart, source != .live)
         lines.explain(&entry)
         entry.alert.priority = max(new.priority, context.priority(of: entry, at: step.time))
         if context.isPaused(entry.alert, at: step.time), !incidents.awaits(episode) {
@@ -83,7 +84,7 @@ struct AlarmBook: Hashable, Sendable {
         (entry.touched, entry.missingSince) = (step.moment, nil)
         guard !entry.isPast(episode) else { return }
         let (old, priority) = (entry.episode, entry.alert.priority)
-        entry.grow(by: episode, mayRename: mayRename, limits, step)
+        entry.grow(by: context.marked(episode, in: lines[line]), mayRename: mayRename, limits, step)
         lines.explain(&entry)
         entry.checkEnd(at: step.moment, among: lines[line])
         let new = entry.episode
@@ -106,7 +107,7 @@ struct AlarmBook: Hashable, Sendable {
             if lines[line].contains(where: { $0.runsAcross(entry) || $0.isNearer(to: episode, than: entry) }) {
                 continue
             }
-            entry.episode = entry.episode.with(peakOf: episode, end: entry.episode.end)
+            entry.episode = entry.episode.with(peakOf: context.marked(episode, in: lines[line]), end: entry.episode.end)
             if entry.isOver, !episode.isWatchedFault {
                 entry.alert.priority = max(entry.alert.priority, context.priority(of: entry, at: step.time))
             } else {

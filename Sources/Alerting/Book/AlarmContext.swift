@@ -6,9 +6,8 @@ import Telemetry
 struct AlarmContext: Hashable, Sendable {
     var settings: AlertSettings
     var names = NameCatalogue()
-    var valueLimits = LimitIndex() { didSet { knownLimits = valueLimits } }
     /// Nil while the node has no plant. It must not take a limit for removed then.
-    private(set) var knownLimits: LimitIndex?
+    var knownLimits: LimitIndex?
     var activeDevices = 0
     var sendingSince = Instant.distantPast
     /// The troubles that may explain silences.
@@ -21,6 +20,7 @@ struct AlarmContext: Hashable, Sendable {
     init(_ settings: AlertSettings) { self.settings = settings }
 
     var limits: AlertLimits { settings.limits }
+    var valueLimits: LimitIndex { knownLimits ?? LimitIndex() }
     var hasTargets: Bool { !settings.targets.isEmpty }
 
     mutating func take(_ look: AlertPoll, beside lines: AlarmLines) {
@@ -58,6 +58,18 @@ struct AlarmContext: Hashable, Sendable {
         else { return fault }
         let early = fault.with(start: due, end: fault.end)
         return isPaused(Alert(early, fate: .unwanted), at: time) ? fault : early
+    }
+
+    /// Notes `Finding.isWithinLimits`, so that no later change of a limit joins or parts the rows of the line.
+    func marked(_ episode: AnomalyEpisode, in line: [AlertEntry]) -> AnomalyEpisode {
+        guard episode.kind == .anomaly, !episode.isWatchedFault,
+            line.contains(where: { $0.episode.isWatchedFault || $0.episode.finding.isWithinLimits })
+        else { return episode }
+        var marked = episode
+        marked.finding.isWithinLimits =
+            line.first { $0.episode.peak == episode.peak }?.episode.finding.isWithinLimits
+            ?? (knownLimits?.limits(of: episode.series).areBroken(by: episode.value) == false)
+        return marked
     }
 
     func isUnguarded(_ series: Series) -> Bool { knownLimits?.limits(of: series).isEmpty == true }
@@ -110,5 +122,4 @@ struct AlarmContext: Hashable, Sendable {
         case .level, .stuck, .pattern, .drift, .together, .peers, .forecast, .system: return .low
         }
     }
-
 }

@@ -12,7 +12,6 @@ extension AlertEntry {
         if isOne(with: new) { return true }
         if isFar(from: new.episode, seenThrough: new.seenThrough) { return false }
         if let end = episode.end, new.episode.start >= end {
-            if episode.isOutlived(by: new.episode, under: context.knownLimits) { return false }
             return !episode.isOnOtherSide(of: new.episode) && new.episode.begins(within: limits.sameWithin, after: end)
                 && !new.episode.isMuchWorse(than: knownScore ?? episode.score, by: limits.worseBy)
                 && (!episode.isOtherFault(than: new.episode) || breaksMilderLimit(new.episode, context))

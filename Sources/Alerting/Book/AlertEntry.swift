@@ -178,9 +178,9 @@ struct AlertEntry: Hashable, Sendable {
     }
 
     /// Whether the list shows this alarm and a later or overlapping one as one.
-    func isListed(with other: AlertEntry, _ context: AlarmContext) -> Bool {
+    func isListed(with other: AlertEntry) -> Bool {
         episode.start <= other.episode.start
-            ? episode.isListed(with: other.episode, under: context.knownLimits) : !isOver && isSame(other.episode)
+            ? episode.isFollowed(by: other.episode, score: episode.score) : !isOver && isSame(other.episode)
     }
 
     /// Whether `other` is the same episode, seen later or by another source.

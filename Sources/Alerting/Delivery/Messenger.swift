@@ -149,7 +149,7 @@ struct Messenger: Hashable, Sendable {
         var own = book.context.alarm(of: entry.presentAlert)
         if !book.context.handled.isEmpty, own.acknowledgement == nil, !entry.isOver {
             let twin = others.first {
-                book.context.handled[$0.episode.id] != nil && $0.isListed(with: entry, book.context)
+                book.context.handled[$0.episode.id] != nil && $0.isListed(with: entry)
             }?.alert
             let incident = book.incidents.all.of(entry.episode.series.device).first {
                 !$0.isOver && $0.alert.cause == .silence && $0.alert.includes(entry.episode)

@@ -35,9 +35,7 @@ struct AlarmActions: ActionService {
         guard alarm.alert.mayLead else {
             return try await desk.members(at: clock.instant).forerunners(of: alarm.alert, names: plantKeeper.names)
         }
-        return try await desk.incidents(around: [alarm], under: plantKeeper.valueLimits, at: clock.instant).first {
-            $0.id == id
-        }?.parts ?? []
+        return try await desk.incidents(around: [alarm], at: clock.instant).first { $0.id == id }?.parts ?? []
     }
 
     private func actAlone(
@@ -89,7 +87,7 @@ struct AlarmActions: ActionService {
     /// What the operator has seen, if the list joins several rows of one alarm, as those of two senders.
     private func joined(_ alarm: Alarm) async throws(StoreError) -> Alarm? {
         let rows = try await desk.rows(beside: alarm.alert.episode)
-        return Alarm.listed(rows, [], under: plantKeeper.valueLimits).first { $0.id == alarm.id && !$0.twins.isEmpty }
+        return Alarm.listed(rows, []).first { $0.id == alarm.id && !$0.twins.isEmpty }
     }
 
     func relearn(

@@ -41,7 +41,7 @@ struct AlarmList: AlarmListService {
         let shelvings = try await own + members.shelvings().filter(plantKeeper.names.holds)
         let byDevice = Dictionary(grouping: own, by: \.device)
         for index in found.indices { found[index].shelvings = byDevice[found[index].alert.episode.series.device] ?? [] }
-        let alarms = Alarm.listed(found, shelvings, under: plantKeeper.valueLimits).filter {
+        let alarms = Alarm.listed(found, shelvings).filter {
             states.contains($0.state(at: now)) && query.id ?? $0.id == $0.id
         }
         return Alarm.inOrder(alarms, at: now)

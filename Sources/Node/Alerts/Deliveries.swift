@@ -72,10 +72,8 @@ struct Deliveries: DeliveryService {
     /// The sent alarms that speak for those of these that were not sent.
     private func leaders(of alarms: [Alarm], at now: Instant) async throws(StoreError) -> [AlertID: Alert] {
         let unsent = alarms.filter { $0.alert.fate == .unwanted && $0.alert.mayBePart }
-        let pairs = try await desk.incidents(around: unsent, under: plantKeeper.valueLimits, at: now).filter {
-            $0.alert.fate == .told
-        }
-        .flatMap { leader in leader.parts.map { ($0.id, leader.alert) } }
+        let pairs = try await desk.incidents(around: unsent, at: now).filter { $0.alert.fate == .told }
+            .flatMap { leader in leader.parts.map { ($0.id, leader.alert) } }
         return Dictionary(pairs) { first, _ in first }
     }
 

@@ -186,6 +186,6 @@ struct Archive: ArchiveService {
         }
         var rows: [Alarm] = []
         for query in queries { rows += (try? await store.alarms(query)) ?? [] }
-        return AnomalyEpisode.linked(episodes, to: Alarm.listed(rows, [], under: plantKeeper.valueLimits))
+        return AnomalyEpisode.linked(episodes, to: Alarm.listed(rows, []))
     }
 }

@@ -6,8 +6,7 @@ extension Alarm {
     /// two partitioned nodes recorded under different ids appears once.
     ///
     /// Notified alarms are never merged with unnotified ones.
-    /// - Parameter limits: The present ones, if they are known.
-    package static func listed(_ alarms: [Alarm], _ shelvings: [Shelving], under limits: LimitIndex? = nil) -> [Alarm] {
+    package static func listed(_ alarms: [Alarm], _ shelvings: [Shelving]) -> [Alarm] {
         let shelved = Dictionary(grouping: shelvings, by: \.device)
         let all = alarms.map { alarm in
             var alarm = alarm
@@ -25,10 +24,8 @@ extension Alarm {
             let across = lines.compactMap { outlasting[$0] }.filter {
                 listed[$0].alert.episode.overlaps(alarm.alert.episode)
             }
-            let place = Set(lines.compactMap { last[$0] } + across).filter {
-                listed[$0].isSame(asLater: alarm.alert, limits)
-            }
-            .max()
+            let place = Set(lines.compactMap { last[$0] } + across).filter { listed[$0].isSame(asLater: alarm.alert) }
+                .max()
             for line in lines {
                 guard let old = last.updateValue(place ?? listed.count, forKey: line), listed[old].isOver,
                     listed[old].alert.episode.isOnOtherSide(of: alarm.alert.episode)
@@ -66,7 +63,7 @@ extension Alarm {
     /// Maximum gap, in microseconds, between two records of one incident whose senders saw different devices.
     private static let twinsApartMax: Int64 = 20_000_000
 
-    private func isSame(asLater other: Alert, _ limits: LimitIndex?) -> Bool {
+    private func isSame(asLater other: Alert) -> Bool {
         if alert.cause == .system {
             return isOver == (other.episode.end != nil) && alert.episode.overlaps(other.episode)
         }
@@ -76,7 +73,7 @@ extension Alarm {
             if isOver, other.episode.end == nil, alert.through >= other.through { return false }
             // Joined, a more urgent alarm that is over would vanish.
             if !isOver, other.episode.end != nil, other.priority > alert.priority { return false }
-            return alert.episode.isListed(with: other.episode, under: limits)
+            return alert.episode.isFollowed(by: other.episode, score: alert.episode.score)
         }
         return other.episode.start.microseconds(since: alert.through) <= Self.twinsApartMax
     }
@@ -152,17 +149,6 @@ extension Alarm {
 }
 
 extension AnomalyEpisode {
-    /// Whether the list shows this row and a later one as one alarm.
-    package func isListed(with later: AnomalyEpisode, under limits: LimitIndex?) -> Bool {
-        isFollowed(by: later, score: score) && !isOutlived(by: later, under: limits)
-    }
-
-    /// Whether this alarm of a limit has ended, and a later value is unusual within all limits, as when that one has gone.
-    package func isOutlived(by later: AnomalyEpisode, under limits: LimitIndex?) -> Bool {
-        kind == .anomaly && isWatchedFault && !later.isWatchedFault && end ?? .distantFuture <= later.start
-            && limits?.limits(of: series).allSatisfy { $0.holds(later.value) } == true
-    }
-
     /// Sets `alarm` to the listed alarm of the same series and time, or else to the incident that the episode is part of.
     package static func linked(_ episodes: [AnomalyEpisode], to alarms: [Alarm]) -> [AnomalyEpisode] {
         let bySeries = Dictionary(grouping: alarms.map(\.alert.episode), by: \.series)

@@ -65,6 +65,7 @@ extension AnomalyEpisode {
     /// Whether a later episode is only unusual where this one broke a limit, or has left another set-point, as when an
     /// operator accepted a new value in between.
     package func isOtherFault(than other: AnomalyEpisode) -> Bool {
+        if isWatchedFault, other.finding.isWithinLimits { return true }
         let isLimitGone = ending != nil && ending != .swung
         if limitSide != nil, !other.isWatchedFault, isLimitGone || finding.isBroken(by: other.value) != true {
             return true

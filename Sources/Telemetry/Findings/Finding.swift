@@ -113,6 +113,8 @@ package struct Finding: Hashable, Sendable {
     package var isRate = false
     /// The device's other metrics show nothing amiss.
     package var isUnconfirmed = false
+    /// The value is only unusual. An alarm of a limit came before it, but it broke no limit of its own time.
+    package var isWithinLimits = false
     /// One series is silent while its device goes on.
     package var isOfSeries = false
     /// The alarm ended because its readings were deleted.

@@ -21,7 +21,7 @@ private enum FindingCodec {
         out.write(one.priority?.rawValue ?? .max)
         out.put(flags: [
             one.isRate, one.isUnconfirmed, one.isOfSeries, one.isDeleted, one.isUnwatched, one.isRetired,
-            one.translations != nil,
+            one.translations != nil, one.isWithinLimits,
         ])
         out.put(some: [
             one.value, one.bound, one.edge, one.expected, one.distance, one.deviations, one.times, one.seconds,
@@ -67,6 +67,7 @@ private enum FindingCodec {
         let flags = Set(try from.places())
         (one.isRate, one.isUnconfirmed, one.isOfSeries) = (flags.contains(0), flags.contains(1), flags.contains(2))
         (one.isDeleted, one.isUnwatched, one.isRetired) = (flags.contains(3), flags.contains(4), flags.contains(5))
+        one.isWithinLimits = flags.contains(7)
         let numbers = try Dictionary(uniqueKeysWithValues: zip(from.places(), from.numbers()))
         (one.value, one.bound, one.edge, one.expected, one.distance) = (
             numbers[0], numbers[1], numbers[2], numbers[3], numbers[4]

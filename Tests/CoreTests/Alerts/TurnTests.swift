@@ -203,10 +203,19 @@ struct TurnTests {
         let unusual = AnomalyEpisode(
             id: "unusual", kind: .anomaly, series: limit.alert.episode.series, start: plain.start, peak: plain.peak,
             end: nil, score: plain.score, value: 9, finding: plain.finding, model: plain.model)
-        let rows = [limit, Alarm(Alert(unusual, fate: .told))]
-        #expect(Alarm.listed(rows, [], under: site.owner.models.limits).count == 1, "two senders wrote one alarm")
-        let listed = Alarm.listed(rows, [], under: LimitIndex([Self.limit(high: 12)]))
-        #expect(listed.map { $0.state(at: plain.start) } == [.ended, .open] && listed.last?.alert.what != .limit)
+        #expect(
+            Alarm.listed([limit, Alarm(Alert(unusual, fate: .told))], []).count == 1, "two senders wrote one alarm")
+        site.alarm = nil
+        for high in [12.0, 8] {
+            site.sender.core.valueLimits = LimitIndex([Self.limit(high: high)])
+            site.sender.give(.heard([unusual]))
+            _ = site.pass(for: 10)
+            var row = try #require(site.alarm)
+            let finding = row.alert.episode.finding
+            row.alert.episode.finding = try #require(Finding(fields: finding.fields(), reason: finding.reason))
+            let listed = Alarm.listed([limit, row], [])
+            #expect(listed.map { $0.state(at: plain.start) } == [.ended, .open] && listed.last?.alert.what != .limit)
+        }
     }
 
     @Test func aMessageThatTheStoreHasDroppedBlocksNoEnd() {

@@ -112,7 +112,7 @@ package final class OracleWorld: ScoringWorld {
         guard age.isMultiple(of: 30), !isScripted else { return }
         checkReceivers()
         guard !isStoreAway, age.isMultiple(of: 90) || age == Self.end - 30 else { return }
-        let listed = Alarm.listed(Array(store.alarms.values), store.shelvings(at: wall), under: limits)
+        let listed = Alarm.listed(Array(store.alarms.values), store.shelvings(at: wall))
         checkList(listed)
         if people.act(on: listed, in: self) {
             for index in senders.indices { senders[index].tickAt = age }

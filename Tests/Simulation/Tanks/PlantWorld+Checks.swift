@@ -7,7 +7,7 @@ extension PlantWorld {
     private static let settled = 120 * second
 
     /// The alarms that `GET /alarms` lists, including ended ones.
-    private var listed: [Alarm] { Alarm.listed(Array(store.alarms.values), [], under: limits) }
+    private var listed: [Alarm] { Alarm.listed(Array(store.alarms.values), []) }
 
     private func expect(_ isSo: Bool, _ fault: @autoclosure () -> String, of device: DeviceID) {
         guard !isSo else { return }

@@ -92,9 +92,7 @@ final class AlarmDesk: Sendable {
     }
 
     /// The alarms of the same devices and times, with their parts.
-    func incidents(around alarms: [Alarm], under limits: LimitIndex, at now: Instant) async throws(StoreError)
-        -> [Alarm]
-    {
+    func incidents(around alarms: [Alarm], at now: Instant) async throws(StoreError) -> [Alarm] {
         guard let from = alarms.map(\.alert.episode.start).min(), let to = alarms.map(\.alert.through).max() else {
             return []
         }
@@ -102,7 +100,7 @@ final class AlarmDesk: Sendable {
             from: from.advanced(byMicroseconds: -Alert.partsWithin),
             to: to.advanced(byMicroseconds: Alert.partsWithin + 1), kind: .anomaly, limit: Self.partsMax)
         query.among = SeriesSelection(devices: Set(alarms.map(\.alert.episode.series.device)))
-        return Alarm.folded(Alarm.listed(try await self.alarms(query), [], under: limits), at: now)
+        return Alarm.folded(Alarm.listed(try await self.alarms(query), []), at: now)
     }
 
     /// Like `AlertStore.record`. It also marks the faults as taken.
