@@ -80,7 +80,7 @@ package struct ReportWriter: Sendable {
             let heir = names.fittings.heir(of: episode.series.device, at: episode.end ?? episode.peak)
             return episode.kind.isOfDevice && !(heir.map { area.contains(names[$0].place) } ?? false)
         }
-        report.alarms.sort { ($0.alert.episode.start, $0.id) < ($1.alert.episode.start, $1.id) }
+        report.alarms.sort { $0.alert.episode.isBefore($1.alert.episode) }
         var asked = JournalQuery(.note, .strike, .deletion, .work, .replacement, in: month)
         // A note on an alarm stands at the alarm's start.
         (asked.from, asked.withWithdrawn) = (

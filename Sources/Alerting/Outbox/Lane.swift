@@ -1,3 +1,4 @@
+import Core
 package import Ports
 import Telemetry
 
@@ -33,6 +34,12 @@ struct Lane: Hashable, Sendable {
     var isRepeating = false
     var repeatAt = Moment(microseconds: .min)
     var repeatedThrough: AlertID?
+
+    /// A message has one turn at most. Its rank may have changed since it got that.
+    mutating func rank(_ turn: Turn) {
+        turns.removeAll { $0.created == turn.created && $0.key == turn.key }
+        turns.insert(turn, at: turns.partitionPoint { $0 > turn })
+    }
 
     /// Keeps all requests from the target for its spacing, or for as long as its answer asks.
     mutating func pause(after answer: PostAnswer, spacing: Int64, _ limits: AlertLimits, at now: Moment) {

@@ -176,7 +176,7 @@ struct Outbox: Hashable, Sendable {
                 .compactMap { [self, step] in turn(of: $0, at: step.moment) }.sorted(by: >)
         }
         while lane.hasRoom(for: target, limits), let key = lane.turns.popLast()?.key, let outgoing = pending[key] {
-            guard !outgoing.isInFlight, !lane.inFlight.contains(key) else { continue }
+            guard !lane.inFlight.contains(key) else { continue }
             if isRemoved, outgoing.receipt == nil, !key.event.isEnd || conversations[key]?.needs(end: key) != true {
                 withdraw(outgoing.delivery, step)
                 continue
@@ -222,7 +222,7 @@ struct Outbox: Hashable, Sendable {
         guard !lane.turns.isEmpty, let next = conversations[key]?.firstPending,
             let turn = pending[next.key].flatMap({ turn(of: $0, at: step.moment) })
         else { return }
-        lane.turns.insert(turn, at: lane.turns.partitionPoint { $0 > turn })
+        lane.rank(turn)
     }
 
     mutating func note(_ answer: PostAnswer, to key: AlertDelivery.Key, _ step: inout Step) {

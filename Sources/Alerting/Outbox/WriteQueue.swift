@@ -22,7 +22,7 @@ struct WriteQueue: Hashable, Sendable {
         alerts[alert.id] = alerts[alert.id]?.joined(with: alert) ?? alert
         // In a long store outage the oldest alerts are dropped, and later senders will not see them.
         guard alerts.count > limits.entriesMax else { return }
-        let order = alerts.values.sorted { ($0.episode.start, $0.id) < ($1.episode.start, $1.id) }
+        let order = alerts.values.sorted { $0.episode.isBefore($1.episode) }
         for alert in order.prefix(limits.entriesMax / 10) { alerts[alert.id] = nil }
     }
 
