@@ -1,51 +1,61 @@
 package import Telemetry
 
-/// Judges an upload that follows newer readings with a copy of its series' state, so that all rules apply to it
-/// (docs/develop/decisions/0042).
-///
-/// A state only moves forward. The copy therefore gets the readings whole weeks later, which keeps their hours and weekdays.
+/// A copy of a series' detector that has gone back in time, to judge an upload which followed newer readings
+/// (docs/develop/decisions/0042). It must get them oldest first.
 package struct DetectorReplay: Hashable, Sendable {
-    private static let week = Seconds.week.microseconds
-    /// Readings that are more usual intervals apart are no neighbours.
-    private static let intervalsMax = 4.0
+    /// Each gap lengthens the learned interval. A rate may therefore span this part of a step less than that.
+    private static let slackPart = 0.75
 
     @Indirect private var state: DetectorState
-    private var shift: Int64
-    /// The last reading that the copy has taken.
-    private var value: Double
+    private let interval: Seconds
+    /// The time of the last reading, which the copy may have passed over.
     private var time: Instant
     private var found = Detector.usual
 
     /// - Returns: nil while the series is too new for most rules.
     package init?(of live: DetectorState, from value: Double, at time: Instant) {
-        guard !live.picture.isNew, live.picture.interval > 0, value.isFinite else { return nil }
-        // The gap of over a week ends what the present has begun, such as a standstill.
-        shift = (max(0, live.lastTime.microseconds(since: time)) / Self.week + 2) * Self.week
-        (state, self.value, self.time) = (live, value, time)
-        (state.alarm, state.errors, state.picture.oddness, state.picture.restlessness) = (nil, SensorErrors(), 0, 0)
-        (state.picture.still, state.picture.side, state.picture.outside) = (Run(), Run(), Run())
-        (state.picture.still.ended, state.picture.side.ended) = (live.picture.still.ended, live.picture.side.ended)
-        state.picture.contact.shift(by: shift)
-        state.counter.resume(at: value, time.advanced(byMicroseconds: shift))
+        guard live.learnedInterval != nil, value.isFinite else { return nil }
+        (state, interval, self.time) = (live, live.picture.interval, time)
+        state.rewind(to: EWMAResidual.bounded(value), at: time)
     }
 
-    /// - Parameter live: The series' own state, with which an upload that turns back or leaps begins anew.
-    package mutating func assess(_ new: Double, at now: Instant, by detector: Detector, beside live: DetectorState)
-        -> Detector.Assessment
-    {
-        let (pause, interval) = (Double(now.microseconds(since: time)) / 1e6, live.picture.interval)
+    package var hasAlarm: Bool { state.hasAlarm }
+
+    package mutating func assess(
+        _ value: Double, at now: Instant, isInvalid: Bool, by detector: Detector, _ models: ModelRegistry
+    ) -> Detector.Assessment {
+        let step = now.seconds(since: exchange(&time, with: now))
         // A counter's rate over less time than it was learned for has higher peaks.
-        if live.counter.isKnown, abs(pause) < interval { return detector.continuing(found, &state) }
-        let (later, isNear) = ((value: value, time: time), abs(pause) <= Self.intervalsMax * interval)
-        if pause < 0 || !isNear, let anew = DetectorReplay(of: live, from: new, at: now) { self = anew }
-        (value, time) = (new, now)
-        state.use(live.offset, acceptAfter: live.acceptAfter)
-        found = detector.assess(new, at: now.advanced(byMicroseconds: shift), state: &state)
-        guard pause < 0, isNear, live.counter.isKnown else { return found }
-        // In an upload that comes newest first, a counter's rise is that up to the reading before.
-        var ahead = state
-        found = detector.assess(later.value, at: later.time.advanced(byMicroseconds: shift), state: &ahead)
-        state.alarm = ahead.alarm
+        let isEarly = state.counter.isKnown && now.seconds(since: state.lastTime) + Self.slackPart * step < interval
+        guard step > 0, !isEarly else { return detector.continuing(found, &state) }
+        state.use(models.clock.offset(at: now), acceptAfter: models.acceptAfter)
+        found = detector.assess(value, at: now, isInvalid: isInvalid, state: &state)
         return found
+    }
+
+    /// Drops what the readings so far have taught, because the series has learned from them before.
+    package mutating func unlearn(beside live: DetectorState) {
+        if isComparable(with: live) { state.picture.memory = live.picture.memory }
+    }
+
+    /// Otherwise a wash or a door that only uploads show would stay unusual for good.
+    package func teach(_ live: inout DetectorState) {
+        guard isComparable(with: live) else { return }
+        live.picture.learn(from: state.picture)
+        if state.recurrence.isNewer(than: live.recurrence) { live.recurrence = state.recurrence }
+    }
+
+    /// Lets the series go on with an alarm that lasts at its newest stored reading.
+    /// - Returns: false if it has one of its own.
+    package func handAlarm(to live: inout DetectorState) -> Bool {
+        guard hasAlarm, !live.hasAlarm, isComparable(with: live) else { return false }
+        live.alarm = state.alarm
+        live.picture.continueRuns(of: state.picture)
+        return true
+    }
+
+    /// Either may have moved to another set-point, or have begun anew.
+    private func isComparable(with live: DetectorState) -> Bool {
+        state.picture.firstTime == live.picture.firstTime && state.setPoints.ranges == live.setPoints.ranges
     }
 }

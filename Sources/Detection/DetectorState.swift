@@ -48,6 +48,17 @@ package struct DetectorState: Hashable, Sendable {
         return lastTime.advanced(byMicroseconds: left.microseconds)
     }
 
+    /// The usual microseconds between two readings; nil while the series is new.
+    package var learnedInterval: Int64? { !picture.isNew && picture.interval > 0 ? picture.interval.microseconds : nil }
+
+    /// Makes an earlier reading the newest, and keeps what is usual.
+    mutating func rewind(to value: Double, at time: Instant) {
+        (alarm, errors, residual, lastTime) = (nil, SensorErrors(), EWMAResidual(), time)
+        // The first reading is not judged, and may be a sensor's error.
+        picture.rewind(to: counter.isKnown || picture.isOutside(value) ? picture.mean : value, at: time)
+        counter.resume(at: value, time)
+    }
+
     /// Time of the newest reading; nil before the first.
     @inline(__always) var last: Instant? {
         picture.readings > 0 || counter.isKnown || !errors.values.isEmpty ? lastTime : nil

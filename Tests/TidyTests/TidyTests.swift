@@ -94,7 +94,7 @@ import Testing
             "MembershipCore": 820,
             "Scoring": 1_010,
             "SeriesState": 887,
-            "SlotCore": 906,
+            "SlotCore": 900,
             "World": 1_512,
         ])
 

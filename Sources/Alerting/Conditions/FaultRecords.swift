@@ -148,7 +148,9 @@ enum FaultRecords {
         guard fault.kind == .anomaly, fault.end ?? .distantFuture <= step.time,
             case (let index, var first)? = met.min(by: { $0.element.episode.isBefore($1.element.episode) }),
             first.fate.written != nil || (first.incident != nil && first.isOver),
+            fault.start < first.episode.start,
             first.mayBegin(with: fault, book.limits)
+                || (fault.provenEnd != nil && !fault.isWatchedFault && !first.episode.isWatchedFault)
         else { return }
         first.episode = first.episode.with(start: fault.start, end: first.episode.end)
         book.keep(first, at: index, &step)

@@ -1,3 +1,4 @@
+import Detection
 import Ports
 import Telemetry
 
@@ -27,6 +28,21 @@ struct Recheck: Hashable, Sendable {
     private static let gapEndsMax = 64
 
     var isBeforeStep: Bool { through == .distantFuture }
+
+    /// Takes the store's answer to any question about the series.
+    static func take(
+        _ points: [HistoryPoint], after: Instant, of name: Series, in open: inout SlotCore.Open,
+        _ faults: inout FaultWatch, _ models: ModelRegistry, _ now: Moment
+    ) {
+        guard open.series[name]?.recheckAfter == after else { return }
+        let isCut = points.count >= SlotCore.pointsMax
+        let breaches = open.series[name]?.limits
+        let found = open.series[name]?.recheck(points, isCut: isCut, in: name, models, now)
+        // A due timer has the whole slot checked, which must not happen for each of its series.
+        let due = open.series[name]?.limits == breaches ? nil : now
+        faults.take(SeriesState.Watched(faults: found ?? [], due: due))
+        if let next = open.series[name]?.recheckAfter, isCut || next < after { faults.news.quiet[name] = next }
+    }
 
     mutating func extend(through time: Instant, isBehindStep: Bool) {
         through = max(through, time)

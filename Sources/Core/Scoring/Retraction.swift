@@ -38,7 +38,7 @@ package struct Retraction: Hashable, Sendable {
         state.unsaved.noteNews()
         open.series[series] = state
         let arrival = SeriesState.Arrival(time: remaining.time, value: remaining.value, receivedAt: state.lastHeard)
-        let verdict = LateVerdicts.verdict(on: arrival, of: series, in: &state, &models)
+        let verdict = LateUpload.verdict(on: arrival, of: series, in: &state, &models, state.heardAt)
         let present = Reading(series: series, time: remaining.time, value: remaining.value)
         Replacement(present, verdict).apply(to: &open, &slot.faults, models)
         return true

@@ -11,6 +11,7 @@ struct SavedState {
     var trend: LimitForecast?
     var context: ContextModel?
     var lateFaults: LateFaults?
+    var uploads: UploadSpans?
     var panel: DevicePanel?
 
     /// Marks a length-prefixed detector state followed by more sections. Never a valid detector state version.
@@ -21,10 +22,11 @@ struct SavedState {
     static let limitsMark: UInt8 = 0xFC
     /// Marks the watch of states, which has a two-byte length prefix too.
     static let statesMark: UInt8 = 0xFA
-    /// Mark the trend, the context and the late faults, which are written like the states.
+    /// Mark the trend, the context, the late faults and the uploads, which are written like the states.
     static let trendMark: UInt8 = 0xF9
     static let contextMark: UInt8 = 0xF8
     static let lateMark: UInt8 = 0xF7
+    static let uploadsMark: UInt8 = 0xF6
 
     static func decoded(_ bytes: [UInt8]) -> SavedState {
         guard bytes.first == restMark, bytes.count > 3 else {
@@ -52,6 +54,7 @@ struct SavedState {
         known.trend = part(trendMark).flatMap(LimitForecast.init(decoding:))
         known.context = part(contextMark).flatMap(ContextModel.init(decoding:))
         known.lateFaults = part(lateMark).map(LateFaults.init(decoding:))
+        known.uploads = part(uploadsMark).map(UploadSpans.init(decoding:))
         known.panel = DevicePanel(decoding: rest)
         return known
     }

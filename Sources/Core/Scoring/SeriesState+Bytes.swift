@@ -8,13 +8,14 @@ extension SeriesState {
     static let bytesMax =
         3 + DetectorState.encodedCountMax + 2 + Rhythm.encodedCountMax + 3 + LimitWatch.encodedCountMax
         + 3 + StateWatch.encodedCountMax + 3 + LimitForecast.encodedCountMax + 3 + ContextModel.encodedCountMax
-        + 3 + LateFaults.encodedCountMax + DevicePanel.encodedCountMax
+        + 3 + LateFaults.encodedCountMax + 3 + UploadSpans.encodedCountMax + DevicePanel.encodedCountMax
 
     /// The encoded state. Without rhythm, breaches or panel it is the bare detector state, as in 0.1.
     var encoded: [UInt8] {
         let detector = detector.encoded()
         var rest = panel?.encoded() ?? []
         for (mark, part) in [
+            (SavedState.uploadsMark, vigil?.review?.waiting.encoded() ?? []),
             (SavedState.lateMark, vigil?.lateFaults.encoded() ?? []),
             (SavedState.contextMark, context?.encoded() ?? []), (SavedState.trendMark, trend?.encoded() ?? []),
             (SavedState.statesMark, states?.encoded() ?? []),
@@ -56,7 +57,7 @@ extension SeriesState {
             + (states == nil ? 0 : 3 + StateWatch.encodedCountMax)
             + (hasTrend ? 3 + LimitForecast.encodedCountMax : 0)
             + (context.map { 3 + $0.encodedCount } ?? 0) + (vigil.map { 3 + $0.lateFaults.encoded().count } ?? 0)
+            + (vigil?.review == nil ? 0 : 3 + UploadSpans.encodedCountMax)
             + (panel?.watch == nil ? 0 : DevicePanel.encodedCountMax)
     }
-
 }

@@ -3,7 +3,7 @@ package import Telemetry
 
 /// Chooses what judges a reading besides its limits: the detector, the watch of states, or nothing.
 extension SeriesState {
-    /// Call it before the state takes the reading as its newest. `LateVerdicts` judges the others.
+    /// Call it before the state takes the reading as its newest. `LateUpload` judges the others.
     /// - Returns: Also whether the series stays out of its device's panel.
     mutating func learnedVerdict(on reading: Arrival, of series: Series, _ models: inout ModelRegistry) -> (
         verdict: Verdict, isApart: Bool
@@ -39,8 +39,7 @@ extension SeriesState {
     }
 
     /// Whether the detector may learn from a reading of the past.
-    func isMeasurement(_ reading: Arrival, of series: Series, _ models: ModelRegistry) -> Bool {
-        !(states?.isState(reading.value) ?? StateWord.isCode(reading.value))
-            && models.roles.role(of: series) == .watched
+    func isMeasurement(_ value: Double, of series: Series, _ models: ModelRegistry) -> Bool {
+        !(states?.isState(value) ?? StateWord.isCode(value)) && models.roles.role(of: series) == .watched
     }
 }

@@ -64,7 +64,7 @@ package struct SeriesState: Hashable, Sendable {
         rhythm = known.rhythm ?? Rhythm(usualInterval: usualInterval)
         detector = known.detector ?? DetectorState()
         (limits, panel, states, trend, context) = (known.limits, known.panel, known.states, known.trend, known.context)
-        VigilMark.restore(known.lateFaults, in: &self)
+        VigilMark.restore(known, in: &self)
     }
 
     package typealias Arrival = ReadingArrival
@@ -151,13 +151,13 @@ package struct SeriesState: Hashable, Sendable {
         -> Verdict
     {
         if reading.isHistory, past == nil { past = SeriesPast() }
-        if reading.isHistory, isMeasurement(reading, of: series, models),
+        if reading.isHistory, isMeasurement(reading.value, of: series, models),
             let verdict = past?.replay(reading, of: series, &models)
         {
             return verdict
         }
         defer { hear(reading, now) }
-        return LateVerdicts.verdict(on: reading, of: series, in: &self, &models)
+        return LateUpload.verdict(on: reading, of: series, in: &self, &models, now)
     }
 
     /// Decides whether an old reading that is newer than all others is history, and learns from an import.

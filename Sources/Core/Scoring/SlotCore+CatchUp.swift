@@ -22,15 +22,8 @@ extension SlotCore {
         // Only the stored state tells which of the later readings are from before a step of the clock.
         guard open.rowsAskedAt == nil else { return [] }
         let known = models.limits.limits(of: name)
-        if open.series[name]?.recheckAfter == after {
-            let isCut = points.count >= Self.pointsMax
-            let breaches = open.series[name]?.limits
-            let found = open.series[name]?.recheck(points, isCut: isCut, in: name, models, now)
-            // A due timer has the whole slot checked, which must not happen for each of its series.
-            let due = open.series[name]?.limits == breaches ? nil : now
-            faults.take(SeriesState.Watched(faults: found ?? [], due: due))
-            if let next = open.series[name]?.recheckAfter, isCut || next < after { faults.news.quiet[name] = next }
-        }
+        Recheck.take(points, after: after, of: name, in: &open, &faults, models, now)
+        UploadReview.take(points, after: after, of: name, in: &open, &faults, &models)
         guard let old = open.series[name], now.microseconds(since: old.heardAt) >= SeriesState.backlogGrace,
             case let missed = MissedReadings(of: old, at: wall), after <= missed.searchAfter
         else { return [] }

@@ -8,7 +8,7 @@ package struct FaultNews: Hashable, Sendable {
     package var faults: [AnomalyEpisode] = []
     /// Rows for the live feed: the faults that last without readings. Each is repeated, so that a new sender learns it.
     package var rows: [LiveReading] = []
-    /// Watched series that are quiet or had a gap, each with the time after which the store may have readings that missed
+    /// Series that are quiet, or had a gap or an upload, each with the time after which the store may have readings that missed
     /// this owner.
     package var quiet: [Series: Instant] = [:]
 
@@ -102,6 +102,7 @@ extension SlotCore {
                 guard !known.isEmpty || open.series[at: number]?.hasVigil == true else { continue }
                 if open.series[at: number]?.rests(as: name, by: names, now) == true { continue }
                 if !lookout.isAhead(of: name) { check(name, known, limits, &open, &hearings, round, now, noticed) }
+                if round { UploadReview.ask(about: name, in: &open, &faults.news, now) }
                 if round, let forecast = open.series[at: number]?.forecast(for: name, known) {
                     faults.forecasts.append(forecast)
                 }

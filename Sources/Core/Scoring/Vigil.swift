@@ -1,7 +1,8 @@
 import Ports
 import Telemetry
 
-/// What an owner notes about a watched series between its readings. Only its `VigilMark`s and `lateFaults` are stored and handed over.
+/// What an owner notes about a watched series between its readings. Only its `VigilMark`s, `lateFaults` and the spans
+/// of its `review` are stored and handed over.
 struct Vigil: Hashable, Sendable {
     struct Receipt: Hashable, Sendable {
         let receivedAt: Instant
@@ -18,8 +19,8 @@ struct Vigil: Hashable, Sendable {
     var hasOutlivedEnd = false
     var late: LateRun?
     var lateFaults = LateFaults()
-    @IndirectOptional var unpolled: UnpolledRecords?
-    @IndirectOptional var lateVerdicts: LateVerdicts?
+    @IndirectOptional var upload: LateUpload?
+    @IndirectOptional var review: UploadReview?
     /// Whether the saved state lacks a span of late readings.
     var hasUnsavedSpan = false
     /// From an import's last reading to the first live one, for an hour. Imports have late verdicts too, but raise no alarm.
@@ -49,8 +50,7 @@ struct Vigil: Hashable, Sendable {
     /// Drops what was noted about the reading before.
     mutating func take(_ reading: SeriesState.Arrival, after time: Instant?, _ now: Moment) {
         if late?.isOver(at: now) == true { late = nil }
-        if unpolled?.isOver(at: reading.receivedAt) == true { unpolled = nil }
-        if lateVerdicts?.isOver(at: reading.receivedAt) == true { lateVerdicts = nil }
+        if upload?.isOver(at: reading.receivedAt) == true { upload = nil }
         lateFaults.forget(before: reading.time.advanced(byMicroseconds: -ReadingBatch.bufferedAgeMax))
         if reading.time.microseconds(since: afterImport?.upperBound ?? reading.time) > AnomalyEpisode.gapMax {
             afterImport = nil

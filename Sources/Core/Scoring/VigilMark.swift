@@ -27,8 +27,9 @@ enum VigilMark: String, CaseIterable {
     }
 
     /// Moves the marks from the breaches of a decoded state into its vigil.
-    static func restore(_ lateFaults: LateFaults?, in state: inout SeriesState) {
-        if let lateFaults { state.keepVigil { $0.lateFaults = lateFaults } }
+    static func restore(_ saved: SavedState, in state: inout SeriesState) {
+        if let lateFaults = saved.lateFaults { state.keepVigil { $0.lateFaults = lateFaults } }
+        if let spans = saved.uploads { state.keepVigil { $0.review = UploadReview(spans) } }
         guard state.limits.isBreached, let time = state.time else { return }
         for run in state.limits.remove(allCases.map(\.rawValue)) {
             let mark = Self(rawValue: run.limit)

@@ -20,6 +20,8 @@ struct Recurrence: Hashable, Sendable {
     /// Whether a leap of a new series at this time belongs to the last occasion.
     func includes(_ time: Instant) -> Bool { time.seconds(since: start) <= Self.apartWhileNew }
 
+    func isNewer(than other: Recurrence) -> Bool { start > other.start }
+
     /// Whether the last occasion began within a week, and is another than the one at this time.
     func isRecent(at time: Instant) -> Bool { (Self.apart...Seconds.week).contains(time.seconds(since: start)) }
 

@@ -54,12 +54,16 @@ struct Contact: Hashable, Sendable {
         isRare = true
         if time.microseconds(since: cameAt) > Self.forgottenAfter { times = 0 }
         if times == 0 || time.microseconds(since: cameAt) > Self.apart { times = min(times, Self.timesMax) + 1 }
-        cameAt = time
+        cameAt = max(cameAt, time)
         return times <= Self.timesMax && rareReadings < Self.rarePart * readings
     }
 
-    /// Moves what it remembers by so many microseconds, so that it forgets nothing.
-    mutating func shift(by step: Int64) { cameAt = cameAt.advanced(byMicroseconds: step) }
+    /// Takes the occurrences that a copy has seen since this one's last.
+    mutating func learn(from other: Contact) {
+        if other.usual == usual, other.cameAt > cameAt {
+            (rare, times, cameAt) = (other.rare, other.times, other.cameAt)
+        }
+    }
 
     mutating func code(with coder: inout some StateCoder) {
         var values = (usual: usual ?? 0, rare: rare ?? 0)

@@ -52,6 +52,16 @@ struct Memory: Hashable, Sendable {
     /// Learns at once what an alarm has shown.
     mutating func learn(_ shown: Extremes) { change { $0.take(shown) } }
 
+    /// Takes what a copy has learned besides. What neither has seen in this period is still forgotten in time.
+    mutating func learn(from other: Memory) {
+        learn(
+            Extremes(
+                held: all.held.growth(towards: other.all.held, part: 1),
+                peaks: all.peaks.growth(towards: other.all.peaks, part: 1),
+                records: other.all.records.replacing(with: 0, where: other.all.records .<= all.records)))
+        period.take(other.period)
+    }
+
     /// Forgets how far the range has crept since it last settled.
     mutating func dropCreep() {
         let (held, peaks) = (settled.held, settled.peaks)

@@ -170,6 +170,29 @@ struct SeriesPicture: Hashable, Sendable {
         side.restart()
     }
 
+    /// Begins the present anew at an earlier time.
+    mutating func rewind(to new: Double, at now: Instant) {
+        (time, value, previous, isAbove, restlessness, oddness) = (now, new, new, new > mean, 0, 0)
+        still.restart()
+        side.restart()
+        outside.restart()
+        days.restart()
+    }
+
+    /// Takes the present from a picture that has seen more of the last readings.
+    mutating func continueRuns(of other: SeriesPicture) {
+        if value == other.value { still = other.still }
+        if isAbove == other.isAbove { side = other.side }
+        restlessness = other.restlessness
+    }
+
+    /// Takes what a copy of this picture has learned from further readings.
+    mutating func learn(from other: SeriesPicture) {
+        memory.learn(from: other.memory)
+        contact.learn(from: other.contact)
+        routineLength = max(routineLength, other.routineLength)
+    }
+
     static func gain(_ pause: Seconds, _ span: (Seconds, readings: Double)) -> Double {
         min(pause / span.0, 1 / span.readings)
     }

@@ -15,26 +15,90 @@ struct LateUploadTests {
     private static let cooling = StateWord.code(of: "cooling")
     private static let defrost = StateWord.code(of: "defrost")
 
-    /// - Parameter value: The reading at so many seconds.
-    /// - Returns: The owner's records, and the times of the night's anomalous readings.
-    private func upload(isNewestFirst: Bool = false, _ value: (Int64) -> Double) -> (
-        faults: [AnomalyEpisode], anomalous: [Int64]
-    ) {
+    enum Order: CaseIterable {
+        case oldestFirst, newestFirst, shuffled, pagesNewestFirst
+
+        func arranged(_ times: [Int64]) -> [Int64] {
+            var random = SeededGenerator(seed: 1)
+            return switch self {
+            case .oldestFirst: times
+            case .newestFirst: times.reversed()
+            case .shuffled: times.shuffled(using: &random)
+            case .pagesNewestFirst:
+                stride(from: 0, to: times.count, by: 7).reversed().flatMap { times[$0...].prefix(7) }
+            }
+        }
+    }
+
+    private struct Logger {
         var owner = FaultBench(for: 0)
-        owner.models.limits = LimitIndex()
-        for time in Array(stride(from: 0, to: Self.night.lowerBound, by: Int(Self.step))) + [Self.night.upperBound] {
+        /// The reading at so many seconds.
+        let value: (Int64) -> Double
+
+        init(liveEvery pace: Int64 = step, _ value: @escaping (Int64) -> Double) {
+            self.value = value
+            owner.models.limits = LimitIndex()
+            for time in stride(from: 0, to: night.lowerBound, by: Int(pace)) { report(at: time) }
+            report(at: night.upperBound)
+            owner.wait(1)
+            owner.faults = []
+        }
+
+        @discardableResult mutating func report(at time: Int64) -> ScoreResult? {
             owner.now = time
-            owner.hear(value(time))
-            owner.stored = []
+            return owner.hear(value(time))?.result
         }
-        owner.wait(1)
-        owner.faults = []
-        let times = Array(stride(from: Self.night.lowerBound, to: Self.night.upperBound, by: Int(Self.step)))
-        let anomalous = (isNewestFirst ? times.reversed() : times).filter {
-            owner.hear(value($0), ago: owner.now - $0)?.result == .anomaly
+
+        /// - Returns: The times of the readings that are anomalous by themselves.
+        @discardableResult mutating func upload(_ order: Order = .oldestFirst, _ span: Range<Int64> = night) -> [Int64]
+        {
+            order.arranged(Array(stride(from: span.lowerBound, to: span.upperBound, by: Int(step)))).filter {
+                owner.hear(value($0), ago: owner.now - $0)?.result == .anomaly
+            }.sorted()
         }
-        owner.wait(1)
-        return (owner.faults.filter { $0.kind == .anomaly }, anomalous.sorted())
+
+        mutating func records() -> [AnomalyEpisode] {
+            owner.compare(for: 45)
+            return exchange(&owner.faults, with: []).filter { $0.kind == .anomaly }
+        }
+    }
+
+    private func upload(
+        _ order: Order = .oldestFirst, liveEvery pace: Int64 = step, _ value: @escaping (Int64) -> Double
+    )
+        -> (faults: [AnomalyEpisode], anomalous: [Int64])
+    {
+        var logger = Logger(liveEvery: pace, value)
+        let anomalous = logger.upload(order)
+        return (logger.records(), anomalous)
+    }
+
+    /// From the first record to the end that all of them prove.
+    private func span(of records: [AnomalyEpisode]) -> Range<Int64>? {
+        guard let start = records.map(\.start).min(), let end = records.first?.provenEnd,
+            records.allSatisfy({ $0.provenEnd == end })
+        else { return nil }
+        let origin = FaultBench(for: 0).time()
+        return start.microseconds(since: origin) / 1_000_000..<end.microseconds(since: origin) / 1_000_000
+    }
+
+    /// The times that are anomalous if all readings come on time.
+    private func anomalous(in span: Range<Int64> = night, _ value: (Int64) -> Double) -> [Int64] {
+        var live = FaultBench(for: 0)
+        live.models.limits = LimitIndex()
+        return stride(from: 0, to: span.upperBound, by: Int(Self.step)).filter {
+            live.now = $0
+            return live.hear(value($0))?.result == .anomaly && span.contains($0)
+        }
+    }
+
+    private func liveSpan(_ value: (Int64) -> Double) throws -> Range<Int64> {
+        let times = anomalous(value)
+        return try #require(times.first)..<(try #require(times.last)) + Self.step
+    }
+
+    private func probe(stuck: Range<Int64> = 0..<0) -> (Int64) -> Double {
+        { stuck.contains($0) ? 4.25 : 4 + 0.1 * Double($0 / Self.step * 3 % 7) }
     }
 
     /// A water meter that runs by day and hardly at night, and loses `leak` litres in each step of the fault.
@@ -48,39 +112,84 @@ struct LateUploadTests {
         return { totals[Int($0 / Self.step)] }
     }
 
-    @Test(arguments: [false, true]) func aBurstPipeIsRecorded(isNewestFirst: Bool) {
-        let found = upload(isNewestFirst: isNewestFirst, meter(leak: 400))
-        // The gap has lengthened the usual interval, so one rate spans two readings.
-        let blur = 3 * Self.step
-        let (within, around) = (
-            Self.fault.lowerBound + blur..<Self.fault.upperBound - blur,
-            Self.fault.lowerBound - blur...Self.fault.upperBound + blur
-        )
-        #expect(found.anomalous.count(where: within.contains) == 12 && found.anomalous.allSatisfy(around.contains))
-        #expect(!found.faults.isEmpty && found.faults.allSatisfy(\.finding.isRate))
+    @Test(arguments: Order.allCases) func aBurstPipeIsRecordedOnce(order: Order) throws {
+        var logger = Logger(meter(leak: 400))
+        logger.upload(order)
+        let records = logger.records()
+        #expect(span(of: records) == (try liveSpan(logger.value)))
+        #expect(span(of: records)?.lowerBound == Self.fault.lowerBound && records.allSatisfy(\.finding.isRate))
+        logger.upload(order)
+        #expect(logger.records() == [])
     }
 
-    @Test func aLeakThatIsUsualByDayIsRecordedAtNight() {
-        let found = upload(meter(leak: 30))
-        #expect(!found.faults.isEmpty && Self.fault.contains(found.anomalous.first ?? 0))
+    @Test(arguments: Order.allCases, [false, true]) func anUploadIsJudgedAsItsLiveReadings(order: Order, isLeak: Bool)
+        throws
+    {
+        let value = isLeak ? meter(leak: 30) : probe(stuck: Self.fault)
+        let live = try liveSpan(value)
+        #expect(Self.fault.contains(live.lowerBound) && span(of: upload(order, value).faults) == live)
     }
 
-    @Test(arguments: [false, true]) func aUsualNightIsNoFault(isNewestFirst: Bool) {
-        let found = upload(isNewestFirst: isNewestFirst, meter(leak: 0))
+    @Test func aFaultThatLastsGoesOnInTheLiveReadings() {
+        var logger = Logger(probe(stuck: Self.fault.lowerBound..<22 * Self.day))
+        logger.upload(.shuffled)
+        #expect(logger.records().last.map { $0.provenEnd == nil && $0.finding.kind == .stuck } == true)
+        #expect(logger.report(at: Self.night.upperBound + Self.step) == .anomaly)
+    }
+
+    @Test func theNextOwnerWaitsForTheStoreAndJudgesTheUpload() throws {
+        var logger = Logger(meter(leak: 400))
+        let before = logger.owner.stored
+        logger.upload()
+        logger.owner = logger.owner.restarted(after: 10, for: 0)
+        logger.owner.models.limits = LimitIndex()
+        let all = exchange(&logger.owner.stored, with: before)
+        #expect(logger.records() == [])
+        logger.owner.stored = all
+        let records = logger.records()
+        #expect(span(of: records) == (try liveSpan(logger.value)))
+    }
+
+    @Test(arguments: [false, true]) func aRoutineThatOnlyUploadsShowIsLearned(isDoor: Bool) {
+        let usual = probe()
+        var logger = Logger {
+            let isDue = $0 > Self.night.lowerBound && $0 % Self.day == 15 * 3_600
+            return isDoor ? (isDue ? 1 : 0) : isDue ? 60 : usual($0)
+        }
+        let rings = (0..<10).map { Int64($0) * Self.day }.map { later in
+            if later > 0 { logger.report(at: Self.night.upperBound + later) }
+            logger.upload(.oldestFirst, Self.night.lowerBound + later..<Self.night.upperBound + later)
+            defer {
+                for index in Int64(1)..<72 { logger.report(at: Self.night.upperBound + later + index * Self.step) }
+            }
+            return !logger.records().isEmpty
+        }
+        let live = anomalous(in: Self.night.lowerBound..<30 * Self.day, logger.value)
+        #expect(rings == (20..<30).map { day in live.contains { $0 / Self.day == day } })
+        #expect(rings.prefix(2) == [true, true] && rings.suffix(3) == [false, false, false])
+    }
+
+    @Test func finerReadingsOfASlowMeterAreNoFault() {
+        let draws = { (time: Int64) in Double(1_000 + time / 3_600 * 60 + time / 3_600 * 7 % 5) }
+        #expect(upload(liveEvery: 3_600, draws).faults == [])
+    }
+
+    @Test(arguments: Order.allCases) func aUsualNightIsNoFault(order: Order) {
+        let found = upload(order, meter(leak: 0))
         #expect(found.faults.isEmpty && found.anomalous.isEmpty)
     }
 
-    @Test(arguments: [false, true]) func onlyARareStateIsRecorded(isNewestFirst: Bool) {
+    @Test(arguments: Order.allCases) func onlyARareStateIsRecorded(order: Order) {
         let broken = StateWord.code(of: "compressor fault")
-        let found = upload(isNewestFirst: isNewestFirst) {
+        let found = upload(order) {
             Self.fault.contains($0) ? broken : $0 % (4 * 3_600) < 1_800 ? Self.defrost : Self.cooling
         }
         #expect(found.anomalous == Array(stride(from: Self.fault.lowerBound, to: Self.fault.upperBound, by: 600)))
         #expect(!found.faults.isEmpty && found.faults.allSatisfy { $0.value == broken })
     }
 
-    @Test(arguments: [false, true]) func aDoorThatOpensEveryNightIsNoFault(isNewestFirst: Bool) {
-        let found = upload(isNewestFirst: isNewestFirst) { $0 % Self.day == 15 * 3_600 ? 1 : 0 }
+    @Test(arguments: Order.allCases) func aDoorThatOpensEveryNightIsNoFault(order: Order) {
+        let found = upload(order) { $0 % Self.day == 15 * 3_600 ? 1 : 0 }
         #expect(found.faults.isEmpty && found.anomalous.isEmpty)
     }
 

@@ -11,35 +11,10 @@ struct UnpolledRecords: Hashable, Sendable {
     /// The last reading of the present run of neighbours, and that run's highest score.
     private var last: AnomalyEpisode?
     private var worstScore = 0.0
-    private var receivedAt = Instant.epoch
-
-    func isOver(at time: Instant) -> Bool { time.microseconds(since: receivedAt).magnitude >= SeriesPast.keptFor }
-
-    /// Call it with the final verdict on each reading that is late or old, and is no history.
-    static func take(_ reading: ReadingArrival, of series: Series, _ verdict: Verdict, in open: inout SlotCore.Open)
-        -> SeriesState.Watched
-    {
-        let isLearned = verdict.result == .anomaly && verdict.priority == nil
-        guard isLearned || open.series[series]?.hasVigil == true, let state = open.series[series] else {
-            return SeriesState.Watched()
-        }
-        var (records, found) = (state.vigil?.unpolled, [AnomalyEpisode]())
-        if !isLearned, records != nil {
-            let isProof = verdict.isLate && verdict.result == .normal && verdict.priority == nil
-            found = records?.take(good: reading.time, isProof: isProof, receivedAt: reading.receivedAt) ?? []
-        } else if isLearned, reading.lag > ReadingBatch.historyAge || state.verdict.result == .learning {
-            let fault = AnomalyEpisode(in: series, reading.value, at: reading.time, verdict)
-            let step = state.rhythm.isRegular ? state.rhythm.interval / 2 * 3 : 0
-            records = records ?? UnpolledRecords()
-            found = records?.take(fault, step: step, receivedAt: reading.receivedAt) ?? []
-        }
-        if records != nil { open.series[series]?.keepVigil { $0.unpolled = records } }
-        return SeriesState.Watched(faults: found)
-    }
 
     /// A run has records of its first, its worst and its last reading, and of one every half hour.
     /// - Parameter step: Readings that are at most so many microseconds apart are neighbours.
-    private mutating func take(_ fault: AnomalyEpisode, step: Int64, receivedAt: Instant) -> [AnomalyEpisode] {
+    mutating func take(_ fault: AnomalyEpisode, step: Int64) -> [AnomalyEpisode] {
         let goesOn = last.map { fault.start.microseconds(since: $0.start).magnitude <= step } == true
         var new = goesOn ? [] : endRun()
         if !goesOn || fault.score > worstScore
@@ -47,13 +22,12 @@ struct UnpolledRecords: Hashable, Sendable {
         {
             new += keep(fault)
         }
-        (last, worstScore, self.receivedAt) = (fault, max(worstScore, fault.score), receivedAt)
+        (last, worstScore) = (fault, max(worstScore, fault.score))
         return new
     }
 
     /// Until the store has the rest of an upload, it shows too late an end. So a late good reading proves an earlier one.
-    private mutating func take(good time: Instant, isProof: Bool, receivedAt: Instant) -> [AnomalyEpisode] {
-        self.receivedAt = receivedAt
+    mutating func take(good time: Instant, isProof: Bool) -> [AnomalyEpisode] {
         let new = endRun()
         let before = records.indices.filter { records[$0].start < time }.max { records[$0].start < records[$1].start }
         guard isProof, let before, time < records[before].provenEnd ?? .distantFuture else { return new }
