@@ -12,6 +12,8 @@ package struct Derivation: Sendable {
         var interval: Int64 = 0
         /// The mean of its recent pauses. Unlike `interval`, it soon forgets a long one.
         var pace: Int64 = 0
+        var isRegular = false
+        var holding: Holding?
     }
 
     /// What the owner knows of one formula's operands, by their places.
@@ -84,6 +86,8 @@ package struct Derivation: Sendable {
     fileprivate static let togetherPart = 0.6
     /// An operand comes less often than another if its interval is this many times as long.
     fileprivate static let rarerTimes = 1.5
+    /// One that comes this many times less often, and at no steady pace, reports only its changes.
+    fileprivate static let setPointTimes = 5.0
     /// Two intervals are alike if they differ by no more than this part of a pause. One lost message stays within it.
     fileprivate static let alikePart = 0.15
 
@@ -111,11 +115,15 @@ package struct Derivation: Sendable {
                 }
                 guard !arrivals.isEmpty, names.roles.role(of: series) != .dropped else { continue }
                 var states = operands.map { newest($0) ?? SeriesState() }
+                for place in states.indices { states[place].rhythm.holding = names.roles.holding(of: operands[place]) }
                 var partners = Partners(
                     known: states.map(Operand.init), runs: leading.take(formula.operands, of: series),
                     stored: operands.map { stored[$0] }, derivedAt: newest(series)?.time ?? .distantPast,
                     isInherited: newest(series)?.isAwaited == true)
-                let (result, first) = (Self.result(of: formula, device, names), results.count)
+                let errors = zip(operands, states).map { name, state in
+                    OperandErrors(of: name, among: (indices[name] ?? []).map { call.values[$0] }, state, names)
+                }
+                let (result, first) = (Self.result(of: formula, without: errors), results.count)
                 for request in Self.requests(of: arrivals, in: call) {
                     derive(series, from: request, of: call, with: &partners, result: result)
                     for (place, index) in request where !call.isHistory(index) {
@@ -146,7 +154,10 @@ package struct Derivation: Sendable {
         _ columns: [[HistoryPoint]], by formula: Formula, as series: Series, _ names: NameCatalogue
     ) -> [Reading] {
         let values = columns.map { Dictionary($0.map { ($0.time, $0.value) }) { $1 } }
-        let result = result(of: formula, series.device, names)
+        let errors = zip(formula.operands, columns).map {
+            OperandErrors(of: Series(device: series.device, metric: $0), among: $1.map(\.value), nil, names)
+        }
+        let result = result(of: formula, without: errors)
         return (values.first ?? [:]).keys.sorted().compactMap { time in
             let row = values.compactMap { $0[time] }
             return row.count == formula.operands.count
@@ -154,13 +165,8 @@ package struct Derivation: Sendable {
         }
     }
 
-    private static func result(of formula: Formula, _ device: DeviceID, _ names: NameCatalogue) -> ([Double]) -> Double?
-    {
-        let valid = formula.operands.map { names.roles.validRange(of: Series(device: device, metric: $0)) }
-        return { values in
-            zip(values, valid).allSatisfy { !StateWord.isCode($0) && $1?.contains($0) != false }
-                ? formula.result(of: values) : nil
-        }
+    private static func result(of formula: Formula, without errors: [OperandErrors]) -> ([Double]) -> Double? {
+        { values in zip(values, errors).contains { $1.contains($0) } ? nil : formula.result(of: values) }
     }
 
     private mutating func derive(
@@ -213,6 +219,7 @@ extension Derivation.Operand {
     private mutating func takeRhythm(of state: SeriesState) {
         (holdsFor, interval) = (state.silentAfter, state.rhythm.usualInterval)
         pace = max(state.rhythm.interval, state.rhythm.imported)
+        (isRegular, holding) = (state.rhythm.isRegular, state.rhythm.holding)
     }
 
     /// Learns from a live reading's pause, as the slot will.
@@ -236,6 +243,7 @@ extension Derivation.Operand {
     /// - Parameter before: The other operand's reading before.
     fileprivate func belongs(to other: Instant, after before: Self?) -> Bool {
         let age = other.microseconds(since: time)
+        if age > 0, reportsChanges(beside: before, at: other) { return true }
         guard age <= holdsFor, let before, before.time < other else {
             return age == 0 || (before == nil && (0...holdsFor).contains(age))
         }
@@ -245,6 +253,16 @@ extension Derivation.Operand {
         }
         // A reading that is further ahead belongs to a later row, however long the pause was.
         return Double(abs(age)) < Derivation.togetherPart * (interval > 0 ? min(pause, Double(interval)) : pause)
+    }
+
+    /// Whether it is like a set-point, whose value holds while its device reports others. It has then missed their last row.
+    private func reportsChanges(beside before: Self?, at other: Instant) -> Bool {
+        if holding == .untilChange { return true }
+        guard holding == nil || other.microseconds(since: time) <= holdsFor, let before, before.time < other,
+            pace == 0 || (!isRegular && Double(pace) > Derivation.setPointTimes * Double(before.pace))
+        else { return false }
+        return Double(before.time.microseconds(since: time))
+            > Derivation.togetherPart * Double(other.microseconds(since: before.time))
     }
 
     /// Whether it came with the other operand's reading before, and has lately come as often. Operands that are sent on

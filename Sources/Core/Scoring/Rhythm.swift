@@ -21,6 +21,8 @@ package struct Rhythm: Hashable, Sendable {
     private(set) var imported: Int64 = 0
     /// How long owners have listened in vain since the last reading, in microseconds. It outlasts restarts.
     var unheardFor: Int64 = 0
+    /// What a person has set. It wins over all that was learned, and comes from the plant instead of the saved state.
+    var holding: Holding?
 
     /// A silence that is over.
     struct Absence: Hashable, Sendable {
@@ -62,20 +64,28 @@ package struct Rhythm: Hashable, Sendable {
         pausesCount = interval > 0 ? Self.pausesMin : 0
     }
 
-    package var isKnown: Bool { isLearned || imported > 0 }
+    package var isKnown: Bool { isShown || holding != nil }
+    private var isShown: Bool { isLearned || imported > 0 }
     private var isLearned: Bool { pausesCount >= Self.pausesMin }
 
     /// A third of the unclamped silence timeout: the mean interval, or two thirds of the longest pause if larger.
     package var usualInterval: Int64 { max(interval, longest / 3 * 2, imported) }
 
     /// Whether the series reports at a steady pace, and not on change.
-    var isRegular: Bool { isKnown && longest <= 2 * interval }
+    var isRegular: Bool { isShown && longest <= 2 * interval && holding != .untilChange }
 
     /// The silence timeout in microseconds. Until the rhythm is known this is `SilenceTimeout.longest`, after which any series
     /// counts as missing.
     package var silentAfter: Int64 {
-        isKnown ? SilenceTimeout.of(usualInterval: usualInterval) : SilenceTimeout.longest
+        if case .span(let length) = holding { return length }
+        return isShown && holding == nil ? SilenceTimeout.of(usualInterval: usualInterval) : SilenceTimeout.longest
     }
+
+    func isOverdue(_ pause: Int64) -> Bool { pause > silentAfter && holding != .untilChange }
+
+    /// Whether the series can fall silent while its device goes on.
+    /// - Parameter isHistory: Its newest reading was imported.
+    func isAwaited(isHistory: Bool) -> Bool { holding != .untilChange && (isKnown || !isHistory) }
 
     // MARK: Learning
 
@@ -147,7 +157,8 @@ extension Rhythm {
     private static let unheardMark = Instant(microseconds: 1)
 
     package func encoded() -> [UInt8] {
-        let marks = [(Self.importedMark, imported), (Self.unheardMark, unheardFor)].filter { $0.1 > 0 }
+        let marks = [(Self.importedMark, imported), (Self.unheardMark, min(unheardFor, SilenceTimeout.longest))].filter
+        { $0.1 > 0 }
         let absences = (absences + marks.map { Absence(start: $0.0, length: $0.1, count: 0) }).suffix(Self.absencesMax)
         var bytes: [UInt8] = []
         bytes.reserveCapacity(Self.headCount + absences.count * Self.absenceCount)

@@ -246,7 +246,7 @@ package struct SeriesState: Hashable, Sendable {
 
     /// Whether the silence timeout has passed, or the owner has already detected the silence on its own clock.
     package func isSilent(at now: Instant) -> Bool {
-        isSilenceNoticed || vigil?.silence != nil || now.microseconds(since: lastHeard) > silentAfter
+        isSilenceNoticed || vigil?.silence != nil || rhythm.isOverdue(now.microseconds(since: lastHeard))
     }
 
     /// See `Indirect.fetch`.

@@ -27,12 +27,14 @@ package struct SilenceWatch: Hashable, Sendable {
     private var lookedAt = Moment(microseconds: .min)
     /// The earliest moment at which any device can become silent.
     private var dueAt = Moment(microseconds: .min)
+    /// The digest of the names whose holdings the series have; nil without any.
+    private var givenBy: UInt64?
 
     package init() {}
 
     /// Restarts all silence timers.
     package mutating func begin(_ now: Moment) {
-        (since, stalls) = (now, [])
+        (since, stalls, givenBy) = (now, [], nil)
         caughtUpAt = now.advanced(byMicroseconds: SeriesState.backlogGrace)
         lookedAt = now
         dueAt = now.advanced(byMicroseconds: SilenceTimeout.shortest)
@@ -45,6 +47,26 @@ package struct SilenceWatch: Hashable, Sendable {
         if lookedAt.advanced(byMicroseconds: Self.pauseMax) < now { noteStall(until: now) }
         lookedAt = now
         return max(dueAt, caughtUpAt) <= now
+    }
+
+    /// A change of a holding makes a scan due at once.
+    mutating func look(_ now: Moment, under names: NameCatalogue) -> Bool {
+        look(now) || (caughtUpAt <= now && givenBy != (names.roles.holdingsCount > 0 ? names.digest : nil))
+    }
+
+    /// Gives each series what a person has set.
+    /// - Returns: When to scan again, because a holding may be shorter than any learned timeout.
+    mutating func giveHoldings(of names: NameCatalogue, to states: inout SeriesStates, _ now: Moment) -> Moment? {
+        guard exchange(&givenBy, with: names.roles.holdingsCount > 0 ? names.digest : nil) ?? givenBy != nil else {
+            return nil
+        }
+        var shortest = SilenceTimeout.shortest
+        for number in states.indices {
+            let holding = names.roles.holding(of: states.series(at: number))
+            states[at: number]?.rhythm.holding = holding
+            if case .span(let length) = holding { shortest = min(shortest, length) }
+        }
+        return now.advanced(byMicroseconds: shortest)
     }
 
     private mutating func noteStall(until now: Moment) {

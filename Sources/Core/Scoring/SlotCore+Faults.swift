@@ -144,7 +144,7 @@ extension SlotCore {
             if isRound { faults.news.rows.append(LiveReading(state, of: name, at: time, silentBecause: finding)) }
             return
         }
-        guard !state.isSilenceNoticed, state.rhythm.isKnown || !state.verdict.isLate else { return }
+        guard !state.isSilenceNoticed, state.rhythm.isAwaited(isHistory: state.verdict.isLate) else { return }
         let due = watch.silentAt(
             heardAt: max(state.heardAt, state.vigil?.restedAt ?? state.heardAt), silentAfter: state.silentAfter,
             unheardFor: state.rhythm.unheardFor)

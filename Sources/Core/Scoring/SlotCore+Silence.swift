@@ -15,10 +15,10 @@ extension SlotCore {
         beside lookout: Lookout = Lookout()
     ) -> [Silence] {
         // If the ring names another owner, the readings may be going there.
-        guard holder == .me, case .open = state, watch.look(now), limit > 0 else { return [] }
+        guard holder == .me, case .open = state, watch.look(now, under: names), limit > 0 else { return [] }
         guard var open = takeOpen() else { return [] }
         defer { state = .open(open) }
-        var next: Moment?
+        var next = watch.giveHoldings(of: names, to: &open.series, now)
         var silent: [DeviceActivity] = []
         for device in open.series.chains {
             guard let heard = open.hearing(of: device), !lookout.isAhead(of: heard.series.device),

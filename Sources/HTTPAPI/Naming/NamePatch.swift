@@ -6,7 +6,7 @@ import Telemetry
 /// Reads a JSON merge patch (RFC 7396) of a device or a metric into a change of names.
 struct NamePatch {
     static let deviceMembers = ["name", "place", "labels"]
-    static let metricMembers = ["name", "unit", "role", "valid", "formula"]
+    static let metricMembers = ["name", "unit", "role", "valid", "formula", "holds_for", "measures"]
 
     private let patch: JSONObject
 
@@ -33,7 +33,10 @@ struct NamePatch {
     func add(to change: inout NameChange, of series: Series, _ handlers: Handlers) async throws(Problem) -> [Metric] {
         let (device, metric, node) = (series.device, series.metric, handlers.node)
         var values = try Self.values(
-            of: [("name", .metricName(metric)), ("unit", .unit(metric)), ("role", try roleField(of: series))], in: patch
+            of: [
+                ("name", .metricName(metric)), ("unit", .unit(metric)), ("role", try roleField(of: series)),
+                ("holds_for", .holdsFor(metric)), ("measures", .measures(metric)),
+            ], in: patch
         )
         values[.valid(metric)] = try validRange()
         let formula = try formula()

@@ -40,6 +40,8 @@ extension JSONWriter {
                 if valid.high.isFinite { json.member("high", valid.high) }
             }
         }
+        member("holds_for", catalogue[series.device].text(.holdsFor(series.metric)))
+        member("measures", catalogue[series.device].text(.measures(series.metric)))
         if let formula = catalogue.formulas[series.device]?[series.metric] {
             key("formula")
             write(formula)

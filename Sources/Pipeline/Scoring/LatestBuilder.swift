@@ -69,7 +69,8 @@ package struct LatestBuilder {
             if query.devices?.contains(series.device) == false { continue }
             if let after = query.after, series.device <= after { continue }
             let isSilent = state.isSilent(at: now)
-            if !isSilent { rows.expire(after: state.silentAfter - now.microseconds(since: state.lastHeard)) }
+            let left = state.silentAfter - now.microseconds(since: state.lastHeard)
+            if !isSilent, left >= 0 { rows.expire(after: left) }
             entries.append(
                 Entry(
                     series: series,

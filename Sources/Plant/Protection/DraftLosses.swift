@@ -169,7 +169,9 @@ extension NameField {
     func canEndWatches(from old: FactValue, to new: FactValue) -> Bool {
         guard old.isRemoved else { return true }
         return switch self {
-        case .name, .place, .label, .metricName, .unit, .sentUnit, .state, .source, .alias, .fixedTime: false
+        case .name, .place, .label, .metricName, .unit, .sentUnit, .state, .source, .alias, .fixedTime, .holdsFor,
+            .measures:
+            false
         case .role, .presetRole: new["text"] == SeriesRole.dropped.rawValue
         case .valid, .roleRule, .formula, .predecessor, .successor: true
         }

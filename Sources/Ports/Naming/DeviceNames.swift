@@ -10,6 +10,8 @@ package struct DeviceNames: Hashable, Sendable {
         var role: String?
         var presetRole: String?
         var valid: String?
+        var holdsFor: String?
+        var measures: String?
         package var formula: String?
     }
 
@@ -43,7 +45,9 @@ package struct DeviceNames: Hashable, Sendable {
         for (metric, own) in metrics {
             all += [(.metricName(metric), own.name), (.unit(metric), own.unit)]
             all += [(.role(metric), own.role), (.presetRole(metric), own.presetRole), (.valid(metric), own.valid)]
-            all.append((.formula(metric), own.formula))
+            all += [
+                (.formula(metric), own.formula), (.holdsFor(metric), own.holdsFor), (.measures(metric), own.measures),
+            ]
             for (number, word) in own.states { all.append((.state(metric, Int64(number)), word)) }
         }
         return all
@@ -60,6 +64,8 @@ package struct DeviceNames: Hashable, Sendable {
         case .role(let metric): metrics[metric]?.role
         case .presetRole(let metric): metrics[metric]?.presetRole
         case .valid(let metric): metrics[metric]?.valid
+        case .holdsFor(let metric): metrics[metric]?.holdsFor
+        case .measures(let metric): metrics[metric]?.measures
         case .formula(let metric): metrics[metric]?.formula
         case .roleRule, .sentUnit, .source, .alias, .fixedTime, .predecessor, .successor: notes[field]
         }
@@ -78,6 +84,8 @@ package struct DeviceNames: Hashable, Sendable {
         case .role(let metric): swap(&metrics[metric, default: OfMetric()].role, &text)
         case .presetRole(let metric): swap(&metrics[metric, default: OfMetric()].presetRole, &text)
         case .valid(let metric): swap(&metrics[metric, default: OfMetric()].valid, &text)
+        case .holdsFor(let metric): swap(&metrics[metric, default: OfMetric()].holdsFor, &text)
+        case .measures(let metric): swap(&metrics[metric, default: OfMetric()].measures, &text)
         case .formula(let metric): swap(&metrics[metric, default: OfMetric()].formula, &text)
         case .roleRule, .sentUnit, .source, .alias, .fixedTime, .predecessor, .successor: swap(&notes[field], &text)
         }

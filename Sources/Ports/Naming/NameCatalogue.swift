@@ -107,6 +107,8 @@ package struct NameCatalogue: Hashable, Sendable {
                     of: Series(device: entry.device, metric: metric))
             case .valid(let metric):
                 next.roles.set(valid: ValidRange(entry.value), of: Series(device: entry.device, metric: metric))
+            case .holdsFor(let metric):
+                next.roles.set(holding: Holding(entry.value), of: Series(device: entry.device, metric: metric))
             case .roleRule(let metric):
                 let (devices, metrics) = (GlobPattern(escaped: entry.device.text), GlobPattern(escaped: metric.text))
                 rules[[devices.text, metrics.text]] = SeriesRole(rawValue: entry.value).map {

@@ -13,6 +13,8 @@ package enum NameField: Hashable, Sendable {
     case presetRole(Metric)
     /// The values that the sensor can measure, as the text of a `ValidRange`.
     case valid(Metric)
+    /// The texts of a `Holding` and of a `Measure`.
+    case holdsFor(Metric), measures(Metric)
     /// The role of a `RoleRule`, whose patterns take the places of device and metric.
     case roleRule(Metric)
     /// The unit that the sender stated first, which is that of the stored values.
@@ -43,6 +45,8 @@ package enum NameField: Hashable, Sendable {
         case .role(let metric): (metric.text, "role")
         case .presetRole(let metric): (metric.text, "preset role")
         case .valid(let metric): (metric.text, "valid")
+        case .holdsFor(let metric): (metric.text, "holds for")
+        case .measures(let metric): (metric.text, "measures")
         case .roleRule(let metric): (metric.text, "role rule")
         case .sentUnit(let metric): (metric.text, "sent unit")
         case .source(let metric): (metric.text, "source")
@@ -64,6 +68,8 @@ package enum NameField: Hashable, Sendable {
         case (let metric?, "role"): self = .role(metric)
         case (let metric?, "preset role"): self = .presetRole(metric)
         case (let metric?, "valid"): self = .valid(metric)
+        case (let metric?, "holds for"): self = .holdsFor(metric)
+        case (let metric?, "measures"): self = .measures(metric)
         case (let metric?, "role rule"): self = .roleRule(metric)
         case (let metric?, "sent unit"): self = .sentUnit(metric)
         case (let metric?, "source"): self = .source(metric)
@@ -89,7 +95,8 @@ package enum NameField: Hashable, Sendable {
         case .name, .place, .label, .predecessor, .successor: nil
         case .metricName(let metric), .unit(let metric), .state(let metric, _), .role(let metric),
             .presetRole(let metric), .roleRule(let metric), .sentUnit(let metric), .source(let metric),
-            .alias(let metric), .valid(let metric), .formula(let metric), .fixedTime(let metric):
+            .alias(let metric), .valid(let metric), .formula(let metric), .fixedTime(let metric),
+            .holdsFor(let metric), .measures(let metric):
             metric
         }
     }
@@ -98,10 +105,23 @@ package enum NameField: Hashable, Sendable {
 
     /// Why the field cannot hold `value`; nil if it can.
     package func fault(of value: String) -> String? {
+        switch self {
+        case .holdsFor where !value.isEmpty && Holding(value) == nil: return "must be a duration such as 2h, or change"
+        case .measures where !value.isEmpty && Measure(rawValue: value) == nil:
+            return "must be total, interval or per_hour"
+        default: break
+        }
         let bytesMax = if case .unit = self { NameLimits.unitBytesMax } else { NameLimits.textBytesMax }
         guard value.utf8.count <= bytesMax else { return "must be at most \(bytesMax) bytes long" }
         let hasControls = value.unicodeScalars.contains { $0.properties.generalCategory == .control }
         return hasControls ? "must be one line without control characters" : nil
+    }
+}
+
+extension Holding {
+    package init?(_ text: String) {
+        guard let read = text == "change" ? .untilChange : Mute.length(text).map(Holding.span) else { return nil }
+        self = read
     }
 }
 

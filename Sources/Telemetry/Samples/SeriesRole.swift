@@ -34,12 +34,13 @@ package struct RoleRule: Hashable, Sendable {
     private var length: Int { (devices.text + metrics.text).utf8.count { $0 != UInt8(ascii: "*") } }
 }
 
-/// The roles and valid ranges of all series. A person's choice for one series wins over a rule, and a rule over a preset.
+/// The roles, valid ranges and holdings of all series. A person's choice for one series wins over a rule, and a rule over a preset.
 package struct SeriesRoles: Hashable, Sendable {
     private struct Given: Hashable, Sendable {
         var chosen: SeriesRole?
         var preset: SeriesRole?
         var valid: ValidRange?
+        var holding: Holding?
     }
 
     private var given = DeviceMap<[Metric: Given]>()
@@ -53,6 +54,9 @@ package struct SeriesRoles: Hashable, Sendable {
     }
     private var ranks = SelectorIndex<Int>()
 
+    /// The number of series with a holding.
+    package private(set) var holdingsCount = 0
+
     package init() {}
 
     package var isEmpty: Bool { given.isEmpty && rules.isEmpty }
@@ -62,6 +66,15 @@ package struct SeriesRoles: Hashable, Sendable {
     }
 
     package mutating func set(valid: ValidRange?, of series: Series) { change(series) { $0.valid = valid } }
+
+    package mutating func set(holding new: Holding?, of series: Series) {
+        holdingsCount += (new == nil ? 0 : 1) - (holding(of: series) == nil ? 0 : 1)
+        change(series) { $0.holding = new }
+    }
+
+    package func holding(of series: Series) -> Holding? {
+        holdingsCount == 0 ? nil : given[series.device]?[series.metric]?.holding
+    }
 
     private mutating func change(_ series: Series, _ body: (inout Given) -> Void) {
         var own = given.removeValue(forKey: series.device) ?? [:]

@@ -179,6 +179,8 @@ struct ConfigPlan {
         let body = JSONWriter.object { json in
             json.member("name", Self.changed("name", old.name, metric.name, &words))
             json.member("unit", Self.changed("unit", old.unit, metric.unit, &words))
+            json.member("holds_for", Self.changed("holds_for", old.holdsFor, metric.holdsFor, &words))
+            json.member("measures", Self.changed("measures", old.measures, metric.measures, &words))
             // A node does not say whether a role is the series' own or a rule's. If the rule changes, it is set anyway.
             if let role = metric.role {
                 let (before, after) = (old.role ?? ruled.old, role.isEmpty ? ruled.new : role)

@@ -97,7 +97,7 @@ extension Configuration {
     }
 
     private static func metric(_ value: ConfigValue, of device: DeviceID) throws(ConfigFault) -> OfMetric {
-        try value.allow("type", "name", "unit", "role", "valid", "formula")
+        try value.allow("type", "name", "unit", "role", "valid", "formula", "holds_for", "measures")
         let type = try value.required("type").name(Metric.self)
         var metric = OfMetric(
             type: type, name: try text(value["name"], as: .metricName(type)),
@@ -108,6 +108,8 @@ extension Configuration {
             }
             metric.role = given.isNull ? "" : try role(given).rawValue
         }
+        metric.holdsFor = try text(value["holds_for"], as: .holdsFor(type))
+        metric.measures = try text(value["measures"], as: .measures(type))
         if let given = value["valid"] { metric.valid = .some(given.isNull ? nil : try range(given)) }
         if let given = value["formula"] { metric.formula = .some(given.isNull ? nil : try formula(given)) }
         return metric

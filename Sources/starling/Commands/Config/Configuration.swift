@@ -23,6 +23,8 @@ struct Configuration {
         /// `.some(nil)` removes the range.
         var valid: ValidRange??
         var formula: Formula??
+        var holdsFor: String?
+        var measures: String?
     }
 
     struct Receiver {
@@ -108,7 +110,8 @@ extension Configuration.Device {
                 metric.role = nil
             }
             let isEmpty =
-                [metric.name, metric.unit, metric.role].allSatisfy { $0 == nil } && metric.valid == nil
+                [metric.name, metric.unit, metric.role, metric.holdsFor, metric.measures].allSatisfy { $0 == nil }
+                && metric.valid == nil
                 && metric.formula == nil
             return isEmpty ? nil : metric
         }
@@ -162,6 +165,8 @@ extension JSONWriter {
                     json.member("name", metric.name)
                     json.member("unit", metric.unit)
                     json.member("role", metric.role)
+                    json.member("holds_for", metric.holdsFor)
+                    json.member("measures", metric.measures)
                     if let formula = metric.formula {
                         json.key("formula")
                         json.write(formula)
