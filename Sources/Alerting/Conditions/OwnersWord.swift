@@ -154,12 +154,14 @@ struct OwnersWord {
         if isRepeat, episode.kind == .anomaly, episode.end == nil, book.context.isUnguarded(episode.series) {
             return true
         }
-        guard episode.end == nil, let condition = conditions.all[episode.series], condition.isBehind,
-            condition.row.metric.time < episode.start
-        else { return false }
+        guard episode.end == nil, let condition = conditions.all[episode.series] else { return false }
+        let hasSwung = episode.kind == .anomaly && book.context.isOnOtherSide(condition.row.metric.value, of: episode)
+        guard condition.row.metric.time < episode.start else {
+            return isRepeat && hasSwung && !book.lines[AlertLine(episode)].contains { !$0.isOver && $0.isSame(episode) }
+        }
+        guard condition.isBehind else { return false }
         guard episode.kind == .anomaly else { return !episode.isSilenceOfSeries && condition.device == .reporting }
-        return isRepeat
-            && (condition.breachedSince == nil || book.context.isOnOtherSide(condition.row.metric.value, of: episode))
+        return isRepeat && (condition.breachedSince == nil || hasSwung)
     }
 
     /// Ends the alarms whose end neither the live feed nor the store has shown. Both get until the next poll, because

@@ -209,8 +209,8 @@ package final class DeliveryPlan {
                 $0.messages.last { $0.created <= end.created }?.key.event.isEnd == false
             })
         {
-            let behind = messages.filter { $0.created > end.created }.map(\.made).filter { $0 < end.made }
-            return behind.min() ?? max(end.made, alert.through)
+            let later = messages.filter { $0.created > end.created || (end.made < $0.made && $0.made < $0.created) }
+            return later.map(\.made).reduce(max(end.made, alert.through), min)
         }
         let told = messages.filter {
             !$0.key.event.isEnd && $0.priority ?? alert.priority >= alert.priority

@@ -111,6 +111,11 @@ import Testing
 
     @Test func aThawFromBeforeWorkIsToldAfterAClockThatWasAhead() { expectNoFinding(in: OracleWorld(seed: 1_321_791)) }
 
+    @Test(arguments: [1_450_708, 1_451_936])
+    func anAlarmFromBeforeTheClockWentBackMisleadsNoLaterOne(seed: UInt64) {
+        expectNoFinding(in: OracleWorld(seed: seed))
+    }
+
     @Test func aSecondSenderEndsNoAlarmThatHasReturned() { expectNoFinding(in: OracleWorld(seed: 1_320_662)) }
 
     @Test func aFormerAddressUndoesNoAcknowledgement() { expectNoFinding(in: OracleWorld(seed: 1_046_590)) }
