@@ -46,12 +46,10 @@ package struct DetectorReplay: Hashable, Sendable {
     }
 
     /// Lets the series go on with an alarm that lasts at its newest stored reading.
-    /// - Returns: false if it has one of its own.
-    package func handAlarm(to live: inout DetectorState) -> Bool {
-        guard hasAlarm, !live.hasAlarm, isComparable(with: live) else { return false }
+    package func handAlarm(to live: inout DetectorState) {
+        guard hasAlarm, !live.hasAlarm, isComparable(with: live) else { return }
         live.alarm = state.alarm
         live.picture.continueRuns(of: state.picture)
-        return true
     }
 
     /// Either may have moved to another set-point, or have begun anew.

@@ -145,7 +145,7 @@ extension MemoryStore {
     private func withEnds(_ faults: [AnomalyEpisode]) -> [AnomalyEpisode] {
         faults.map { fault in
             let later = content.withLock {
-                $0.readings.filter { $0.key.series == fault.series && $0.key.time > fault.start }
+                $0.readings.filter { $0.key.series == fault.series && $0.key.time > fault.lastsThrough }
             }
             let end = later.filter { fault.kind == .silence || $0.value.result != .anomaly }.map(\.key.time).min()
             var ended = AnomalyEpisode(

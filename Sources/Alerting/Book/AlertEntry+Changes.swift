@@ -200,7 +200,9 @@ extension AlertEntry {
             let isRest = next.end != nil && next.model == episode.model && !next.isOnOtherSide(of: episode)
             end = isRest && !isProven ? max(old, next.start.advanced(byMicroseconds: 1)) : old
         }
-        guard end <= old || (!isProven && fault.isWatchedFault) else { return false }
+        guard end <= old || (!isProven && (fault.isWatchedFault || fault.start < fault.lastsThrough)) else {
+            return false
+        }
         let since = fault.model == episode.model ? fault.limitSince : episode.limitSince
         provenEnd = end
         guard end != old || since != episode.limitSince else { return false }

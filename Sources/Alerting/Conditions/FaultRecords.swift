@@ -35,9 +35,9 @@ enum FaultRecords {
         )
         let isAllOver = book.lines[line].allSatisfy(\.isOver)
         for (index, entry) in book.lines[line].enumerated()
-        where entry.recordedThrough < fault.start && entry.isSame(fault) {
+        where entry.recordedThrough < fault.lastsThrough && entry.isSame(fault) {
             book.mark(at: index, in: line) {
-                $0.recordedThrough = fault.start
+                $0.recordedThrough = fault.lastsThrough
                 guard isAllOver, $0.isFromStore, $0.alert.through < fault.end ?? .distantFuture else { return }
                 $0.settlesAt = max($0.settlesAt, $0.knownSince.advanced(byMicroseconds: wait))
             }
@@ -145,12 +145,13 @@ enum FaultRecords {
     static func extendAlarm(backTo fault: AnomalyEpisode, _ book: inout AlarmBook, _ step: inout Step) {
         let line = AlertLine(fault)
         let met = book.lines[line].enumerated().filter { $1.isSame(fault) }
-        guard fault.kind == .anomaly, fault.end ?? .distantFuture <= step.time,
+        let isWhole = !fault.isWatchedFault && (fault.provenEnd != nil || fault.start < fault.lastsThrough)
+        guard fault.kind == .anomaly, isWhole || fault.end ?? .distantFuture <= step.time,
             case (let index, var first)? = met.min(by: { $0.element.episode.isBefore($1.element.episode) }),
             first.fate.written != nil || (first.incident != nil && first.isOver),
             fault.start < first.episode.start,
             first.mayBegin(with: fault, book.limits)
-                || (fault.provenEnd != nil && !fault.isWatchedFault && !first.episode.isWatchedFault)
+                || (isWhole && !first.episode.isWatchedFault)
         else { return }
         first.episode = first.episode.with(start: fault.start, end: first.episode.end)
         book.keep(first, at: index, &step)

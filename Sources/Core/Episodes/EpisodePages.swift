@@ -61,8 +61,15 @@ package struct EpisodePages {
     private func dated(_ episodes: [AnomalyEpisode]) -> [AnomalyEpisode] {
         let recorded = EpisodesBySeries(records.filter { $0.limitSince != nil })
         lazy var shown = EpisodesBySeries(breaches.values.joined().map(\.episode))
+        let uploaded = EpisodesBySeries(records.filter { $0.start < $0.lastsThrough })
         return episodes.map { episode in
-            guard episode.isWatchedFault else { return episode }
+            guard episode.isWatchedFault else {
+                // The verdicts show only the live part of a fault that began in an upload.
+                guard
+                    let whole = uploaded.before(endOf: episode).reversed().prefix(while: { $0.end == episode.end }).last
+                else { return episode }
+                return episode.with(start: min(whole.start, episode.start), end: episode.end)
+            }
             var dated = episode
             dated.limitSince = recorded.last(in: episode)?.limitSince ?? shown.last(in: episode)?.start
             return dated

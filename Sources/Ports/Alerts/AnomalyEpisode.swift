@@ -69,6 +69,9 @@ package struct AnomalyEpisode: Hashable, Sendable {
 
     package var reason: String { finding.reason }
 
+    /// In an owner's record, the time after which a reading can end it. That of an upload's lasting fault has its `peak` at the last reading.
+    package var lastsThrough: Instant { kind == .anomaly && limitSince == nil ? max(start, peak) : start }
+
     /// The order of episodes in every list.
     package func isBefore(_ other: AnomalyEpisode) -> Bool { (start, id) < (other.start, other.id) }
 }

@@ -43,7 +43,9 @@ extension PostgresStore: SQLStore {
             (SELECT time FROM readings WHERE readings.series = (
                 SELECT series.id FROM devices JOIN series ON series.device = devices.id
                 WHERE devices.name = fault.device AND series.metric = fault.metric)
-            AND time > fault.start AND (fault.kind = 'silence' OR result IN (\(results))) ORDER BY time LIMIT 1)
+            AND time > greatest(
+                fault.start, CASE WHEN fault.kind = 'anomaly' AND fault.limit_since IS NULL THEN fault.peak END)
+            AND (fault.kind = 'silence' OR result IN (\(results))) ORDER BY time LIMIT 1)
             """
         return try link.select(FaultTable.select(chosen, end: end), values, FaultTable.row)
     }

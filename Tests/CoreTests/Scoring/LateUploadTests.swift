@@ -133,8 +133,47 @@ struct LateUploadTests {
     @Test func aFaultThatLastsGoesOnInTheLiveReadings() {
         var logger = Logger(probe(stuck: Self.fault.lowerBound..<22 * Self.day))
         logger.upload(.shuffled)
-        #expect(logger.records().last.map { $0.provenEnd == nil && $0.finding.kind == .stuck } == true)
+        let newest = logger.owner.time(ago: 1)
+        #expect(
+            logger.records().map { $0.provenEnd == nil && $0.finding.kind == .stuck && $0.lastsThrough == newest } == [
+                true
+            ])
         #expect(logger.report(at: Self.night.upperBound + Self.step) == .anomaly)
+        logger.upload()
+        #expect(logger.records() == [])
+    }
+
+    @Test(arguments: [[0, 1, 2], [2, 1, 0], [1, 0, 2]], [false, true])
+    func slowPartsAreJudgedAsOneUpload(parts: [Int64], isLeak: Bool) throws {
+        var logger = Logger(isLeak ? meter(leak: 30) : probe(stuck: Self.fault))
+        let records = parts.flatMap {
+            let start = Self.night.lowerBound + $0 * 4 * 3_600
+            logger.upload(.oldestFirst, start..<start + 4 * 3_600)
+            return logger.records()
+        }
+        #expect(span(of: records) == (try liveSpan(logger.value)))
+    }
+
+    @Test func aFaultBeforeAHoleThatStaysIsRecordedLater() {
+        var logger = Logger(probe(stuck: Self.fault))
+        logger.upload(.oldestFirst, Self.night.lowerBound..<Self.fault.upperBound)
+        #expect(logger.records() == [])
+        #expect((0..<3).flatMap { _ in logger.records() }.first?.finding.kind == .stuck)
+    }
+
+    @Test func aResentReadingOfABurstProvesNoEnd() {
+        var owner = FaultBench(for: 0)
+        owner.models.limits = LimitIndex()
+        let (value, end) = (meter(leak: 400), Self.fault.upperBound)
+        for time in stride(from: 0, to: end, by: Int(Self.step)) {
+            owner.now = time < Self.fault.lowerBound ? time : end
+            owner.hear(value(time), ago: owner.now - time)
+        }
+        for time in stride(from: Self.fault.lowerBound, to: end, by: Int(Self.step)) {
+            owner.hear(value(time), ago: end - time)
+        }
+        owner.compare(for: 45)
+        #expect(owner.faults.contains { $0.finding.isRate } && owner.faults.allSatisfy { $0.provenEnd == nil })
     }
 
     @Test func theNextOwnerWaitsForTheStoreAndJudgesTheUpload() throws {

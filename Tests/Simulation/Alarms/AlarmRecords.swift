@@ -280,7 +280,7 @@ struct AlarmRecords {
     }
 
     private func withEnd(_ fault: AnomalyEpisode) -> AnomalyEpisode {
-        let end = rows(of: fault.series, from: fault.start.advanced(byMicroseconds: 1)).first {
+        let end = rows(of: fault.series, from: fault.lastsThrough.advanced(byMicroseconds: 1)).first {
             fault.kind == .silence || $0.verdict.result == .normal || $0.verdict.result == .learning
         }
         var ended = fault

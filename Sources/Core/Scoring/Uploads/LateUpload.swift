@@ -49,11 +49,18 @@ struct LateUpload: Hashable, Sendable {
                 ? reading.lag > ReadingBatch.historyAge || state.verdict.result == .learning
                 : state.vigil?.upload != nil
         else { return SeriesState.Watched() }
+        let isReviewed = verdict.model != StateWatch.model && state.detector.learnedInterval != nil
+        // Only a far value is an anomaly by itself. Any other has the verdict of the series' present alarm.
+        if isLearned, isReviewed, verdict.isLate, verdict.finding.map({ $0.sign != .far || $0.isRate }) == true {
+            return SeriesState.Watched()
+        }
         let step = state.rhythm.isRegular ? state.rhythm.interval / 2 * 3 : 0
-        let isProof = verdict.isLate && verdict.result == .normal && verdict.priority == nil
+        // A reading of a fault may look good without its neighbours.
+        let isProof = !isReviewed && verdict.isLate && verdict.result == .normal && verdict.priority == nil
         let found = follow(reading, in: &state) {
             isLearned
-                ? $0.records.take(AnomalyEpisode(in: series, reading.value, at: reading.time, verdict), step: step)
+                ? $0.records.take(
+                    AnomalyEpisode(in: series, reading.value, at: reading.time, verdict), step: step)
                 : $0.records.take(good: reading.time, isProof: isProof)
         }
         open.series[series]?.vigil = state.vigil

@@ -30,7 +30,9 @@ struct UnpolledRecords: Hashable, Sendable {
     mutating func take(good time: Instant, isProof: Bool) -> [AnomalyEpisode] {
         let new = endRun()
         let before = records.indices.filter { records[$0].start < time }.max { records[$0].start < records[$1].start }
-        guard isProof, let before, time < records[before].provenEnd ?? .distantFuture else { return new }
+        guard isProof, let before,
+            time < records[before].provenEnd ?? .distantFuture
+        else { return new }
         records[before].provenEnd = time
         // The record itself keeps the store's end, which is earlier if a nearer good reading came first.
         var proof = records[before].with(id: records[before].id.with("good"), end: nil)

@@ -4,6 +4,9 @@ import Telemetry
 
 /// Gives one span of an upload and its stored neighbours to a `DetectorReplay`, page by page.
 struct UploadPass: Hashable, Sendable {
+    /// A pause of more usual intervals than this is a hole.
+    private static let holeIntervals: Int64 = 3
+
     let span: ClosedRange<Instant>
     private let through: Instant
     /// The time of the last reading that it has taken.
@@ -13,11 +16,17 @@ struct UploadPass: Hashable, Sendable {
     private var newFrom: Instant?
     private var replay: DetectorReplay?
     private var run: UploadRun?
-    /// Whether the replay's alarm has had a reading that is part of another alarm.
-    private var hasMetAlarm = false
+    /// Whether the replay's alarm has had a reading that breaks a limit.
+    private var hasMetLimit = false
+    /// The time of the first reading after the last hole.
+    private var holeEnd: Instant?
+    private let mayWait: Bool
+    /// Whether it has met a hole, which the rest of the upload may fill. The series then learns nothing from it.
+    private(set) var awaitsRest = false
 
     /// - Parameter reach: How many microseconds on each side of the span are read too.
-    init(_ span: ClosedRange<Instant>, reach: Int64, besides known: KnownRuns) {
+    init(_ span: ClosedRange<Instant>, reach: Int64, besides known: KnownRuns, mayWait: Bool) {
+        self.mayWait = mayWait
         (self.span, newFrom) = (span, known.lastTime(in: span) ?? span.lowerBound)
         after = span.lowerBound.advanced(byMicroseconds: -reach - 1)
         through = span.upperBound.advanced(byMicroseconds: reach)
@@ -35,6 +44,7 @@ struct UploadPass: Hashable, Sendable {
         let (limits, valid) = (models.limits.limits(of: series), models.roles.validRange(of: series))
         var runs: [UploadRun] = []
         for point in own where state.isMeasurement(point.value, of: series, models) {
+            advance(to: point.time, in: state)
             if replay == nil { replay = DetectorReplay(of: state.detector, from: point.value, at: point.time) }
             if replay?.hasAlarm == false, run == nil { rest(before: point.time, beside: state.detector) }
             let isInvalid = valid?.contains(point.value) == false
@@ -42,42 +52,56 @@ struct UploadPass: Hashable, Sendable {
             let fault = found.flatMap { $0.reason == nil ? nil : $0 }.map {
                 AnomalyEpisode(in: series, point.value, at: point.time, Model.detector(rules).verdict($0, isLate: true))
             }
-            let isTold = point.result == .anomaly || (found?.isError == false && limits.areBroken(by: point.value))
-            runs += follow(fault, at: point.time, isTold: isTold)
+            let isOfLimit =
+                (found?.isError == false && limits.areBroken(by: point.value))
+                || (run?.isOfLimit == true && point.result == .anomaly)
+            runs += follow(fault, at: point, isOfLimit: isOfLimit)
         }
         (after, isDone) = (own.last?.time ?? after, own.count < SlotCore.pointsMax)
-        if isDone { runs += finish(at: min(points.dropFirst(own.count).first?.time ?? newest, newest), in: &state) }
-        return runs.filter { $0.end >= span.lowerBound }
+        if isDone { runs += finish(before: min(points.dropFirst(own.count).first?.time ?? newest, newest), in: &state) }
+        return runs.filter { $0.end ?? $0.times.upperBound >= span.lowerBound && !(mayWait && $0.hasHole) }
+    }
+
+    private mutating func advance(to time: Instant, in state: SeriesState) {
+        let before = exchange(&after, with: time)
+        guard before <= span.upperBound, span.lowerBound <= time,
+            time.microseconds(since: before) / Self.holeIntervals > state.detector.learnedInterval ?? .max
+        else { return }
+        run?.hasHole = true
+        (awaitsRest, holeEnd) = (mayWait, time)
     }
 
     private mutating func rest(before time: Instant, beside live: DetectorState) {
-        hasMetAlarm = false
+        hasMetLimit = false
         guard let from = newFrom, from <= time else { return }
         replay?.unlearn(beside: live)
         newFrom = nil
     }
 
-    /// - Parameter isTold: The reading's own verdict, or a limit, decides on its alarm.
-    private mutating func follow(_ fault: AnomalyEpisode?, at time: Instant, isTold: Bool) -> [UploadRun] {
-        hasMetAlarm = hasMetAlarm || (fault != nil && isTold)
-        let ended = fault == nil || run?.isTold != isTold ? endRun(at: time) : nil
-        if let fault, run?.take(fault) == nil { run = UploadRun(fault, isTold: isTold) }
+    private mutating func follow(_ fault: AnomalyEpisode?, at point: HistoryPoint, isOfLimit: Bool) -> [UploadRun] {
+        hasMetLimit = hasMetLimit || (fault != nil && isOfLimit)
+        let goesOnLive = point.result == .anomaly && point.time > span.upperBound && !isOfLimit
+        let ended = fault == nil || run?.isOfLimit != isOfLimit ? endRun(at: goesOnLive ? nil : point.time) : nil
+        if let fault, run?.take(fault) == nil { run = UploadRun(fault, isOfLimit: isOfLimit) }
         return ended.map { [$0] } ?? []
     }
 
-    private mutating func endRun(at time: Instant) -> UploadRun? {
-        run.take()?.ended(at: time, isBesideAlarm: hasMetAlarm)
+    private mutating func endRun(at time: Instant?) -> UploadRun? {
+        run.take()?.ended(at: time, isBesideLimit: hasMetLimit)
     }
 
-    private mutating func finish(at time: Instant, in state: inout SeriesState) -> [UploadRun] {
-        if newFrom == nil, state.lastHeard.microseconds(since: span.lowerBound) <= SeriesPast.adoptedAgeMax {
+    private mutating func finish(before time: Instant, in state: inout SeriesState) -> [UploadRun] {
+        advance(to: time, in: state)
+        if newFrom == nil, !awaitsRest, state.lastHeard.microseconds(since: span.lowerBound) <= SeriesPast.adoptedAgeMax
+        {
             replay?.teach(&state.detector)
         }
-        guard var last = endRun(at: time) else { return [] }
-        if !last.isTold, time == state.time, time <= through, state.verdict.result != .anomaly,
-            replay?.handAlarm(to: &state.detector) == true
+        guard let last = endRun(at: nil) else { return [] }
+        // A counter's rate across a hole says nothing about the present.
+        if !last.isOfLimit, time == state.time, time <= through, time != holeEnd, !(mayWait && last.hasHole),
+            state.verdict.result != .anomaly
         {
-            last.lasts = true
+            replay?.handAlarm(to: &state.detector)
         }
         return [last]
     }

@@ -11,6 +11,8 @@ struct UploadReview: Hashable, Sendable {
     private static let missesMax = 30
     /// For how many microseconds faults are remembered, in case their readings are sent again.
     private static let rememberedFor = 2 * ReadingBatch.bufferedAgeMax
+    /// For how many microseconds after its last reading an upload with a hole is awaited to go on.
+    private static let restAwaitedFor: Int64 = 120_000_000
 
     private var arriving = UploadSpans()
     /// When the first and the last of those readings came, and the timestamp of that last one.
@@ -49,13 +51,19 @@ struct UploadReview: Hashable, Sendable {
     static func ask(about series: Series, in open: inout SlotCore.Open, _ news: inout FaultNews, _ now: Moment) {
         guard var review = open.series[series]?.vigil?.review, let state = open.series[series] else { return }
         let pause = now.microseconds(since: review.heardAt)
-        if review.passes.isEmpty, review.last != nil,
-            pause >= SeriesState.backlogGrace || now.microseconds(since: review.begunAt ?? now) >= SeriesPast.keptFor
+        let isOverdue = now.microseconds(since: review.begunAt ?? now) >= SeriesPast.keptFor
+        if review.passes.isEmpty, !review.arriving.all.isEmpty,
+            isOverdue || pause >= (review.last == nil ? restAwaitedFor : SeriesState.backlogGrace)
         {
             let spans = exchange(&review.arriving, with: UploadSpans()).all
-            review.passes = spans.map { UploadPass($0, reach: reach(of: state) ?? 0, besides: review.known) }
-            (review.awaited, review.misses, review.begunAt, review.heardAt) = (review.last.take(), 0, nil, now)
+            review.passes = spans.map {
+                UploadPass(
+                    $0, reach: reach(of: state) ?? 0, besides: review.known, mayWait: review.last != nil && !isOverdue)
+            }
+            (review.awaited, review.misses, review.heardAt) = (review.last.take(), 0, now)
+            if isOverdue { review.begunAt = nil }
         }
+        if review.waiting.all.isEmpty { review.begunAt = nil }
         let isDone = review.waiting.all.isEmpty && (review.known.isEmpty || pause >= rememberedFor)
         open.series[series]?.keepVigil { $0.review = isDone ? nil : review }
         news.quiet[series] = news.quiet[series] ?? review.after
@@ -74,7 +82,14 @@ struct UploadReview: Hashable, Sendable {
             var pass = review.passes.removeFirst()
             let runs = pass.take(points, of: series, in: &state, &models)
             faults.take(SeriesState.Watched(faults: runs.filter { review.known.insert($0) }.flatMap(\.records)))
-            if pass.isDone { state.unsaved.noteNews() } else { review.passes.insert(pass, at: 0) }
+            if !pass.isDone {
+                review.passes.insert(pass, at: 0)
+            } else if pass.awaitsRest {
+                review.arriving.add(pass.span, reach: 2 * (reach(of: state) ?? 0))
+            } else {
+                review.known.noteLearned(pass.span)
+                state.unsaved.noteNews()
+            }
         }
         state.keepVigil { $0.review = review }
         open.series[series] = state

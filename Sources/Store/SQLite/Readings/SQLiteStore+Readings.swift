@@ -133,7 +133,7 @@ extension SQLiteStore {
         }
         // In the order of the series, a part that many of them share is unpacked once.
         for (id, index) in known.sorted(by: { $0.id < $1.id }) where faults[index].provenEnd == nil {
-            let (kind, start) = (faults[index].kind, faults[index].start)
+            let (kind, start) = (faults[index].kind, faults[index].lastsThrough)
             faults[index].end = try tables.first(of: id, after: start.microseconds) {
                 kind == .silence || FaultTable.endingResults.contains($0.result)
             }
