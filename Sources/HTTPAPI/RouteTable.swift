@@ -54,7 +54,7 @@ enum RouteTable {
         Row(
             "/devices/{device_id}", .on(.get, .read, Handlers.getDevice),
             .edit(.plant, .patch, .operate, Handlers.patchDevice),
-            .edit(.deletion, .delete, .admin, Handlers.deleteDevice)),
+            .edit(.deletion, .delete, .admin) { LogRoutes(handlers: $0).deleteDevice }),
         Row("/devices/{device_id}/metrics/{type}", .edit(.plant, .patch, .operate, Handlers.patchMetric)),
         Row("/devices/{device_id}/restore", .on(.post, .admin, Handlers.postRestore)),
         Row("/devices/{device_id}/retire", .edit(.retirement, .post, .admin, Handlers.postRetire)),
@@ -104,7 +104,8 @@ enum RouteTable {
             "/changes", .on(.get, .read) { ChangeRoutes(handlers: $0).list },
             .edit(.plant, .post, .operate) { PostChange(handlers: $0).answer }),
         Row("/changes/{id}/undo", .edit(.plant, .post, .operate) { ChangeRoutes(handlers: $0).undo }),
-        Row("/report", .on(.get, .read, Handlers.getReport)),
+        Row("/report", .on(.get, .read) { LogRoutes(handlers: $0).get }),
+        Row("/report/sign", .on(.post, .operate) { LogRoutes(handlers: $0).sign }),
         Row("/history/strike", .on(.get, .read, Handlers.getStrikes), .on(.post, .operate, Handlers.postStrike)),
         Row("/history/strike/{id}", .on(.delete, .operate, Handlers.deleteStrike)),
         Row("/notes", .on(.get, .read, Handlers.getNotes), .on(.post, .operate, Handlers.postNote)),

@@ -68,7 +68,7 @@ struct Deriver: Sendable {
         let clock = SystemClock()
     }
 
-    static func run(on node: Surroundings, board: CareBoard) async {
+    static func run(on node: Surroundings, _ use: DailyUse, board: CareBoard) async {
         let deriver = Deriver(
             accept: { try await node.ingest.accept($0, verdicts: $1) }, receipt: { node.intake.receiptTime() },
             pause: { (try? await Task.sleep(for: retryPause)) != nil },
@@ -81,6 +81,7 @@ struct Deriver: Sendable {
         }
         board.watch(book.unkept)
         async let trying: Void = book.keepTrying()
+        async let summing: Void = use.run(deriver)
         async let joining: Void = join.run(book, for: scoring)
         async let collecting: Void? = scoring.whenLocal { await Deriving.keepLateRows(on: $0) { await book.add($0) } }
         for await _ in orders {
@@ -88,7 +89,7 @@ struct Deriver: Sendable {
             await deriver.log(taken)
             await scoring.whenLocal { Deriving.finish(taken, on: $0) }
         }
-        _ = await (trying, joining, collecting)
+        _ = await (trying, summing, joining, collecting)
         await scoring.whenLocal { $0.deriving.page = nil }
     }
 }

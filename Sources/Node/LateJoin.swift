@@ -29,9 +29,6 @@ struct LateJoin: Sendable {
     private static let pageMax = 5_000
     /// One step checks this many times of operands. A page thus also has the rest of the last row, and repeated times.
     private static let stepMax = 2_000
-    /// This many readings before a span show an operand's rhythm, and this many reads search for them.
-    private static let leadIn = 64..<512
-    private static let searchesMax = 64
     /// About this many readings share one wait for the store.
     private static let foundMax = 100_000
     private static let notInTime = "was not derived from late readings, because the store did not have them in time"
@@ -93,22 +90,7 @@ struct LateJoin: Sendable {
     }
 
     private func points(of series: Series, before time: Instant) async throws -> [HistoryPoint] {
-        try await Self.points(of: series, before: time, in: page)
-    }
-
-    /// The last readings before a time. A store reads only forwards, so this bisects how far back they begin.
-    static func points<Failure>(
-        of series: Series, before time: Instant, in page: (Series, Instant, Int) async throws(Failure) -> [HistoryPoint]
-    ) async throws(Failure) -> [HistoryPoint] {
-        var (near, far, found) = (1.0, Double(Int64.max / 4), [HistoryPoint]())
-        for search in 0..<Self.searchesMax {
-            let back = search == 0 ? far : (near * far).squareRoot()
-            let from = max(.epoch, time.advanced(byMicroseconds: -Int64(back)))
-            let points = try await page(series, from, Self.leadIn.upperBound).filter { $0.time < time }
-            if points.count == Self.leadIn.upperBound { far = back } else { (near, found) = (back, points) }
-            if Self.leadIn.contains(found.count) || near == far { break }
-        }
-        return found
+        try await ReadingSearch.points(of: series, before: time, in: page)
     }
 
     private func columns(of series: Series, from: Instant, limit: Int = pageMax) async throws -> [[HistoryPoint]] {
@@ -127,7 +109,7 @@ struct LateJoin: Sendable {
         var columns = try await columns(of: series, from: from)
         let times = Set(columns.joined().map(\.time).filter { span.contains($0) }).sorted()
         guard !times.isEmpty, let formula = names.formulas[series.device]?[series.metric],
-            formula == self.names().formulas[series.device]?[series.metric]
+            formula.isOfRows, formula == self.names().formulas[series.device]?[series.metric]
         else { return nil }
         let part = from...(times.dropFirst(Self.stepMax).first ?? span.upperBound)
         let end = columns.joined().map(\.time).filter { $0 > part.upperBound }.sorted().prefix(2 * columns.count).last

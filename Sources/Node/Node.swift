@@ -206,10 +206,11 @@ package final class Node: Service, SourceNode {
         let protection = ProtectionWatch(
             standing: standing, store: store, desk: desk, plantKeeper: plantKeeper, audience: drivers.audience,
             scoring: scoring, peers: peers, readings: readings)
+        let use = DailyUse(node: self, standing: standing)
         group.addTask { await lifecycle.run() }
         group.addTask { await chores.run() }
         group.addTask { await comparisons.run() }
-        group.addTask { await Deriver.run(on: deriving, board: drivers.board) }
+        group.addTask { await Deriver.run(on: deriving, use, board: drivers.board) }
         group.addTask { await fitter.run() }
         group.addTask { await self.publisher.publishLive() }
         group.addTask { await self.publisher.watchIncidents() }

@@ -46,7 +46,7 @@ extension Retraction {
             from = max(last.time, from.advanced(byMicroseconds: 1))
         }
         if remaining?.time ?? .distantPast < choice.range.lowerBound {
-            keepNewest(of: try await LateJoin.points(of: series, before: choice.range.lowerBound, in: page))
+            keepNewest(of: try await ReadingSearch.points(of: series, before: choice.range.lowerBound, in: page))
         }
         return Retraction(of: series, through: through, remaining: remaining)
     }

@@ -3,7 +3,8 @@ import Telemetry
 
 /// The table `journal`.
 package enum JournalTable {
-    static let columns = """
+    static let columns = "\(plainColumns), body"
+    private static let plainColumns = """
         id, kind, device, metric, place, link, start, finish, readings, low, high, author, written, words, withdrawn_by, withdrawn
         """
 
@@ -34,19 +35,23 @@ package enum JournalTable {
         return ("journal", "withdrawn", script)
     }
 
+    package static func bodies(_ dialect: SQLDialect) -> (table: String, column: String, script: String) {
+        ("journal", "body", "ALTER TABLE journal ADD COLUMN body \(dialect == .sqlite ? "BLOB" : "bytea");")
+    }
+
     static func insert(_ entry: JournalEntry, _ connection: some SQLConnection) throws {
         let (readings, remark) = (entry.readings, entry.remark)
         try connection.run(
             """
             INSERT INTO journal (\(columns))
-            VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16) ON CONFLICT DO NOTHING
+            VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17) ON CONFLICT DO NOTHING
             """,
             [
                 .text(entry.id), .text(entry.kind.rawValue), .text(entry.device?.text), .text(entry.metric?.text),
                 .text(entry.place), .text(entry.link), .time(entry.span.lowerBound), .time(entry.span.upperBound),
                 .int64(readings.map { Int64($0.count) }), .double(readings?.low), .double(readings?.high),
                 .text(remark.by), .time(remark.at), .text(remark.note), .text(entry.withdrawal?.by),
-                .time(entry.withdrawal?.at),
+                .time(entry.withdrawal?.at), .bytes(entry.body),
             ])
     }
 
@@ -68,8 +73,9 @@ package enum JournalTable {
             values.append(.text(metric.text))
             filters += " AND (metric = $\(values.count) OR metric IS NULL AND kind = 'strike')"
         }
+        let body = query.id == nil ? "CASE WHEN kind <> 'signature' THEN body END" : "body"
         let text = """
-            SELECT \(columns) FROM journal WHERE kind IN (\(kinds)) AND finish >= $1 AND start < $2\(filters)
+            SELECT \(plainColumns), \(body) FROM journal WHERE kind IN (\(kinds)) AND finish >= $1 AND start < $2\(filters)
             \(query.withWithdrawn ? "" : "AND withdrawn IS NULL") ORDER BY start DESC, written DESC, id LIMIT $3 OFFSET $4
             """
         return (text, values)
@@ -88,6 +94,7 @@ package enum JournalTable {
             entry.readings = readings
         }
         entry.withdrawal = row.timeIfAny(15).map { Alarm.Remark(by: row.textIfAny(14) ?? "", at: $0, note: "") }
+        entry.body = row.isNull(16) ? [] : row.bytes(16)
         return entry
     }
 }

@@ -24,6 +24,12 @@ package struct LocalClock: Hashable, Sendable {
         self.changes = changes
     }
 
+    /// The offset at the start of a span, and its changes from there to the end.
+    package func changes(in span: Range<Instant>) -> [Change] {
+        [Change(time: span.lowerBound, offset: offset(at: span.lowerBound))]
+            + changes.filter { span.lowerBound < $0.time && $0.time <= span.upperBound }
+    }
+
     /// The local date: `2026-11-22`.
     package func date(of time: Instant) -> String {
         String(time.advanced(byMicroseconds: offset(at: time)).description.prefix { $0 != "T" })

@@ -17,9 +17,13 @@ extension FakeNode {
         change { $0.journal.removeAll { $0.id == entry.id } }
     }
 
+    func firstReading(of series: Series, in range: Range<Instant>) async throws(StoreError) -> Instant? {
+        now.history[series]?.first { range.contains($0.time) }?.time
+    }
+
     func fill(_ log: DayLog, from series: Series) async throws(StoreError) -> DayLog {
         var log = log
-        for point in now.history[series] ?? [] where log.window.contains(point.time) {
+        for point in now.history[series] ?? [] {
             log.add(point.value, at: point.time)
         }
         return log

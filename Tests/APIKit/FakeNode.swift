@@ -164,7 +164,7 @@ final class FakeNode: NodeStandIn {
 
     func summarise(_ series: Series, with summariser: Summariser) async throws(StoreError) -> Summariser {
         var summariser = summariser
-        let range = summariser.range
+        let range = summariser.window
         try await summariser.add { last throws(StoreError) in
             try await history(of: series, from: range.lowerBound, to: range.upperBound, after: last, limit: 1_000)
         }

@@ -35,8 +35,13 @@ import Testing
 
     @Test func daysAreLocalAndLeaveOutErrors() async throws {
         let node = node("t", [(-1, 9), (0, 4), (5, -127), (6, 2), (23.5, 3), (50, 1.5e308), (51, 1.5e308)])
+        let (text, weighted) = (
+            try await answer(node, .get, path("t", hours: 0..<96) + "&every=1d").text, /,"mean_over_time":([^}]+)/
+        )
         #expect(
-            try await answer(node, .get, path("t", hours: 0..<96) + "&every=1d").text == #"""
+            text.firstMatch(of: weighted).flatMap { Double($0.1) } == 56.5 / 23, "4 for 5 h, 2 for 17.5 h, 3 for 0.5 h")
+        #expect(
+            text.replacing(weighted, with: "") == #"""
                 {"device_id":"d","type":"t","left_out":1,"periods":[\#
                 {"start":"2026-10-31T23:00:00.000Z","count":3,"min":2,"mean":3,"max":4,"first":4,"last":3},\#
                 {"start":"2026-11-02T23:00:00.000Z","count":2,"min":1.5e+308,"mean":1.5e+308,"max":1.5e+308,\#
@@ -48,7 +53,9 @@ import Testing
         let steady = stride(from: -6.0, through: 90, by: 8).map { (hour: $0, value: 1_000 + 2 * $0) }
         #expect(try await uses(steady, hours: 0..<72) == [48, 48, 48])
         #expect(try await uses(steady, hours: 12..<36) == [24, 24])
-        #expect(try await uses([(0, 100), (96, 196)], hours: 0..<200) == [24, 72], "across days without readings")
+        #expect(
+            try await uses([(0, 100), (96, 196)], hours: 0..<200) == [24, 24, 24, 24, 0], "across days without readings"
+        )
     }
 
     @Test(arguments: [0.0, 10]) func aCounterThatTheDetectorDoesNotKnowYetHasItsUse(fall: Double) async throws {
@@ -72,6 +79,32 @@ import Testing
         let days = try await uses(
             (0...72).map { (Double($0), hours.contains($0) ? wrong : Double(5_000 + $0)) }, hours: 0..<72)
         #expect(days.compactMap(\.self).reduce(0, +) == 72 && days.allSatisfy { abs(($0 ?? 0) - 24) <= 1 })
+    }
+
+    @Test func aLastingLeapIsNoUseButABurstPipeIs() async throws {
+        func days(_ extra: (Double) -> Double) async throws -> [Double?] {
+            try await uses((-96...144).map(Double.init).map { ($0, 1_000 + 2 * $0 + extra($0)) }, hours: 0..<72).map {
+                $0?.rounded()
+            }
+        }
+        #expect(try await days { $0 > 30 ? 3_000 : 0 } == [48, 48, 48])
+        #expect(try await days { 500 * min(max($0 - 30, 0), 6) } == [48, 3_048, 48])
+    }
+
+    @Test(arguments: UInt64(1)...4) func aDaysUseDoesNotDependOnTheRange(seed: UInt64) async throws {
+        var (random, hour, total) = (SeededGenerator(seed: seed), -200.0, 5_000.0)
+        var readings: [(hour: Double, value: Double)] = []
+        while hour < 600 {
+            let luck = random.drawUnit()
+            let pause = luck < 0.01 ? 100.0 : 1
+            (hour, total) = (hour + pause, luck > 0.99 ? 0 : total + pause * (1 + luck) + (luck > 0.98 ? 3_000 : 0))
+            readings.append((hour, total))
+        }
+        let all = try await uses(readings, hours: 0..<360)
+        #expect(all.count == 15)
+        for (day, use) in zip(Int64(0)..., all) {
+            #expect(try await uses(readings, hours: 24 * day..<24 * day + 24) == [use])
+        }
     }
 
     @Test func aSmallCounterMayReachItsOldTotalAfterAReset() async throws {

@@ -81,8 +81,13 @@ import Testing
         let audit = (mirrored + [(.limit, nil, "ben: limit cold: t of * to 9.0")]).map {
             AuditRow(time: .epoch, job: "", device: $0.device, decision: $0.decision, reason: $0.reason, token: nil)
         }
-        let rows = try await LimitChanges(since: .epoch, limit: 100, from: site.node)
-            .rows(of: [Series(device: DeviceID(unchecked: "chest"), metric: Metric(unchecked: "t"))], audit: audit)
+        var changes = LimitChanges(try await PastLimits(site.plant, from: site.node), in: .epoch ..< .distantFuture)
+        let past = PastNames(site.plant, changes: try await site.node.allChanges(since: .epoch), since: .epoch)
+        let chest = Series(device: DeviceID(unchecked: "chest"), metric: Metric(unchecked: "t"))
+        for posting in await Posting.all(of: chest, past, Fittings(), first: { _, _ in nil }) {
+            _ = changes.add(posting)
+        }
+        let rows = changes.rows(audit: audit, isWhole: true)
         #expect(
             rows.map(\.reason) == [
                 "ben: limit cold: t of * to 9.0", "anna: limit cold: t of * in A/Cellar to 8.0",

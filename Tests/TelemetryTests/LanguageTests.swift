@@ -10,7 +10,7 @@ import Testing
     }
 
     @Test func aValueIsNoTemplate() {
-        #expect(Language.german("Place: \("{0} {}").") == "Ort: {0} {}.")
+        #expect(Language.german("Digest (SHA-256): \("{0} {}")") == "Prüfsumme (SHA-256): {0} {}")
     }
 
     @Test func theSentencesOfASystemAlarmAreTranslatedAndAQuoteStays() {

@@ -89,7 +89,7 @@ import Testing
     private static let longTypes = Ratchet(
         limit: 800,
         exceptions: [
-            "Handlers": 2_799,
+            "Handlers": 2_724,
             "IngestCore": 1_397,
             "MembershipCore": 820,
             "Scoring": 1_010,
@@ -170,7 +170,7 @@ import Testing
     func toolsTellWhatTheyDo() throws {
         let tools = try Self.tools()
         let names = [
-            "apt_source.py", "bench_copies.py", "bench_disk.py", "bench_incidents.py", "bench_mqtt.py",
+            "apt_source.py", "bench_copies.py", "bench_disk.py", "bench_incidents.py", "bench_log.py", "bench_mqtt.py",
             "bench_plant.py", "bench_reading.py", "bench_sites.py",
             "check_api.py", "check_backup.py", "check_grafana.py", "check_influx.py",
             "check_manifests.py", "check_metrics.py", "check_package.py", "check_receivers.py",

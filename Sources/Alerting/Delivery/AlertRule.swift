@@ -28,19 +28,21 @@ package struct AlertRule: Hashable, Sendable, CustomStringConvertible {
         var words = text.split(whereSeparator: \.isWhitespace)[...]
         description = words.joined(separator: " ")
         var (receiver, hours): (String?, WeekHours?)
+        var namesDays = false
         while Self.condition(words) == nil, let end = words.prefix(2).firstIndex(where: { $0.hasSuffix(":") }) {
             let prefix = words[..<end] + [words[end].dropLast()]
             words = words[(end + 1)...]
             let name = prefix.joined(separator: " ")
             if receiver != nil || !receivers.contains(name), let span = WeekHours(Array(prefix)) {
                 guard hours == nil else { return nil }
-                hours = span
+                (hours, namesDays) = (span, name.first?.isLetter == true)
             } else {
                 guard receiver == nil, prefix.count == 1, !name.isEmpty, !name.contains(":") else { return nil }
                 receiver = name
             }
         }
-        guard let condition = Self.condition(words) else { return nil }
+        guard var condition = Self.condition(words) else { return nil }
+        if namesDays, case .sends(.report, let minutes) = condition { condition = .sends(.days, at: minutes) }
         (self.receiver, self.hours, self.condition) = (receiver, hours ?? .always, condition)
     }
 

@@ -7,12 +7,20 @@ extension Bulletin {
     /// How many days back the hand-over before is searched.
     private static let handOverDaysMax: Int64 = 11
 
-    /// The time of the hand-over before.
+    /// The time of the bulletin before.
     package func since(_ settings: AlertSettings) -> Instant {
         Self.times(
             of: kind, for: target, settings, until: time.advanced(byMicroseconds: -1), days: Self.handOverDaysMax
         ).first
             ?? time.advanced(byMicroseconds: -Self.day)
+    }
+
+    /// What a report covers: the month before, or the whole days since the report before.
+    package func span(_ settings: AlertSettings) -> Range<Instant> {
+        let (unit, clock) = (kind == .days ? CalendarUnit.day : .month, settings.clock)
+        let end = unit.period(around: time, on: clock).lowerBound
+        let last = end.advanced(byMicroseconds: -1)
+        return unit.period(around: kind == .days ? min(since(settings), last) : last, on: clock).lowerBound..<end
     }
 
     /// The places to which the receiver's rules confine it; none for the whole plant.
@@ -75,7 +83,7 @@ extension Bulletin {
     package func message(of reports: [Report], files: () -> [File], _ settings: AlertSettings, at now: Instant)
         -> AlertDelivery
     {
-        let (say, month) = (settings.language, reports.first?.monthText ?? "")
+        let (say, month) = (settings.language, reports.first?.spanText ?? "")
         let lines = reports.map { report in
             let beyond = report.series.count { $0.log.days.contains { $0.beyondAny > 0 } }
             return say(
@@ -83,8 +91,9 @@ extension Bulletin {
             )
         }
         return delivery(
-            title: say("Monthly log"), text: say("The log of \(month) is ready."), lines: lines,
-            page: "/#/log?month=\(month)",
+            title: kind == .days ? say("Log") : say("Monthly log"), text: say("The log of \(month) is ready."),
+            lines: lines,
+            page: reports.first?.dates.map { "/report?format=html&from=\($0)&to=\($1)" } ?? "/#/log?month=\(month)",
             files: target.form == "mail" ? files() : [], settings, at: now)
     }
 }

@@ -3,13 +3,15 @@ package import Telemetry
 
 /// A message to one receiver that is due at a set time, and tells of no single alarm (docs/develop/decisions/0054).
 package struct Bulletin: Hashable, Sendable {
-    /// Raw values are the words of rules, and the `kind` of the message.
+    /// Raw values are the words of rules, and the `type` of the message.
     package enum Kind: String, Sendable, CaseIterable {
         /// The unconfirmed alarms that ended before they were sent.
         case digest
         case handOver = "hand-over"
         /// The log of the last month, on the first day of the next.
         case report
+        /// The log of the days since the last such message.
+        case days = "daily-report"
 
         /// The minutes after midnight at which it is due without a rule.
         fileprivate var usualTimes: [Int] { self == .digest ? [8 * 60] : [] }
@@ -81,7 +83,7 @@ package struct Bulletin: Hashable, Sendable {
         let body = JSONWriter.object { json in
             json.member("id", key.alert.text)
             json.member("event", "start")
-            json.member("kind", kind.rawValue)
+            json.member("kind", (kind == .days ? .report : kind).rawValue)
             json.member("device_id", Alert.fleetDevice.text)
             json.member("type", kind.rawValue)
             json.member("start", time.description)

@@ -1,3 +1,4 @@
+import Detection
 package import Ports
 package import Telemetry
 
@@ -12,6 +13,8 @@ package struct Derivation: Sendable {
         var interval: Int64 = 0
         /// The mean of its recent pauses. Unlike `interval`, it soon forgets a long one.
         var pace: Int64 = 0
+        /// What the timestamps of its backlogs show of that: 0 for many readings in under a day, and the most for few.
+        var uploadedPace = Int64.max
         var isRegular = false
         var holding: Holding?
     }
@@ -106,7 +109,7 @@ package struct Derivation: Sendable {
             let formulas = names.formulas[device] ?? [:]
             // Two nodes could each have accepted one half of a circle.
             for (metric, formula) in formulas.sorted(by: { $0.key < $1.key })
-            where formula.operands.allSatisfy({ formulas[$0] == nil }) {
+            where formula.isOfRows && formula.operands.allSatisfy({ formulas[$0] == nil }) {
                 let (series, operands) = (
                     Series(device: device, metric: metric), formula.operands.map { Series(device: device, metric: $0) }
                 )
@@ -213,6 +216,7 @@ extension Derivation.Operand {
     fileprivate init?(_ state: SeriesState) {
         guard let time = state.time else { return nil }
         self.init(time: time, value: state.value)
+        uploadedPace = state.detector.learnedInterval ?? (state.detector.knowsErrors ? 0 : .max)
         takeRhythm(of: state)
     }
 
@@ -258,11 +262,13 @@ extension Derivation.Operand {
     /// Whether it is like a set-point, whose value holds while its device reports others. It has then missed their last row.
     private func reportsChanges(beside before: Self?, at other: Instant) -> Bool {
         if holding == .untilChange { return true }
-        guard holding == nil || other.microseconds(since: time) <= holdsFor, let before, before.time < other,
-            pace == 0 || (!isRegular && Double(pace) > Derivation.setPointTimes * Double(before.pace))
-        else { return false }
-        return Double(before.time.microseconds(since: time))
-            > Derivation.togetherPart * Double(other.microseconds(since: before.time))
+        guard holding == nil || other.microseconds(since: time) <= holdsFor, let before, before.time < other else {
+            return false
+        }
+        let pause = other.microseconds(since: before.time)
+        let (own, theirs) = pace == 0 ? (uploadedPace, pause) : (isRegular ? 0 : pace, before.pace)
+        return Double(own) > Derivation.setPointTimes * Double(theirs)
+            && Double(before.time.microseconds(since: time)) > Derivation.togetherPart * Double(pause)
     }
 
     /// Whether it came with the other operand's reading before, and has lately come as often. Operands that are sent on

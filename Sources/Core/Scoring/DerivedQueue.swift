@@ -70,8 +70,10 @@ package struct DerivedQueue: Sendable {
     }
 
     private static func results(of operand: Series, _ names: NameCatalogue) -> [Series] {
-        (names.formulas[operand.device] ?? [:]).filter { $0.value.operands.contains(operand.metric) }
-            .map { Series(device: operand.device, metric: $0.key) }.filter { names.roles.role(of: $0) != .dropped }
+        (names.formulas[operand.device] ?? [:]).filter {
+            $0.value.isOfRows && $0.value.operands.contains(operand.metric)
+        }
+        .map { Series(device: operand.device, metric: $0.key) }.filter { names.roles.role(of: $0) != .dropped }
     }
 
     private mutating func add(_ rows: LateRows) {

@@ -24,6 +24,10 @@ extension PlaceView {
         try await node.records.withdraw(entry, by: name)
     }
 
+    func firstReading(of series: Series, in range: Range<Instant>) async throws(StoreError) -> Instant? {
+        try await node.archive.firstReading(of: known(series), in: range)
+    }
+
     func fill(_ log: DayLog, from series: Series) async throws(StoreError) -> DayLog {
         try await node.archive.fill(log, from: known(series))
     }

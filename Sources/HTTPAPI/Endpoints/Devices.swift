@@ -75,13 +75,6 @@ extension Handlers {
         return Answer(json: json, headers: [.cacheControl: "no-store"])
     }
 
-    func deleteDevice(_ call: Call) async throws -> Answer {
-        let device = try Self.device(of: call)
-        let existed = try await asking { () async throws(StoreError) in try await node.fleet.delete(device) }
-        guard existed else { throw Self.unknownDevice }
-        return Answer(.noContent)
-    }
-
     /// `POST /devices/{id}/restore`: makes a hidden or retired device visible again.
     func postRestore(_ call: Call) async throws -> Answer {
         let device = try Self.device(of: call)

@@ -7,7 +7,7 @@ extension Handlers {
     func getStrikes(_ call: Call) async throws -> Answer { try await entries(.strike, call) }
     func deleteStrike(_ call: Call) async throws -> Answer { try await withdraw(.strike, call) }
 
-    /// The span shrinks to the readings in it, so that it hides none that comes after them.
+    /// It covers the readings that are in the span now, and none that comes later.
     func postStrike(_ call: Call) async throws -> Answer {
         let example =
             #"{"device_id":"freezer","type":"temperature","from":"2026-11-22T15:00:00Z","to":"2026-11-22T15:05:00Z","reason":"Loose plug"}"#
@@ -18,16 +18,20 @@ extension Handlers {
         else { throw Problem.badRequest("give `device_id`, `type`, `from`, and a `to` that is not before it") }
         let range = Range(
             series: Series(device: device, metric: metric), from: from, to: max(to, from.advanced(byMicroseconds: 1)))
-        var (struck, last) = (JournalEntry.Readings(), from)
+        var (struck, times, last) = (JournalEntry.Readings(), StruckTimes(), from)
         let first = try await page(of: range)
         guard let start = first.first?.time else {
             throw Problem.notFound("no reading that counts is stored in this span: check its ends")
         }
         try await forEachPage(of: range, from: first) { page in
-            for point in page { struck.add(point.value) }
+            for point in page {
+                struck.add(point.value)
+                times.add(point.time)
+            }
             last = page.last?.time ?? last
         }
         (entry.span, entry.readings) = (start..<last.advanced(byMicroseconds: 1), struck)
+        entry.body = times.bytes
         return try await added(entry)
     }
 }

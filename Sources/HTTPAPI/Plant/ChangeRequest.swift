@@ -13,6 +13,8 @@ final class ChangeRequest: Sendable {
     private let call: Call
     private let isDryRun: Bool
     private let acceptsLosses: Bool
+    /// From when the change holds and why, if it is dated back.
+    private let dating: (since: Instant, reason: String)?
     /// Nil until the review.
     private let report = Mutex<LossReport?>(nil)
 
@@ -20,6 +22,16 @@ final class ChangeRequest: Sendable {
         let query = try call.query()
         (self.call, self.handlers) = (call, handlers)
         (isDryRun, acceptsLosses) = (try query.flag("dry_run"), try query.flag("accept_losses"))
+        dating = try query.instant("since").map { ($0, query.text("reason") ?? "") }
+        guard let (since, reason) = dating else { return }
+        guard .epoch <= since, since < handlers.node.receiptTime() else {
+            throw .badParameter("since", "must be in the past")
+        }
+        if let fault = reason.allSatisfy(\.isWhitespace)
+            ? "must say why the change is dated back" : NameField.name.fault(of: reason)
+        {
+            throw .badParameter("reason", fault)
+        }
     }
 
     func answer(with handler: RouteRow.Handler, _ effect: RouteRow.Effect) async throws -> Answer {
@@ -75,6 +87,17 @@ final class ChangeRequest: Sendable {
             !draft.ownEdits.allSatisfy({ view.owns($0, draft.before) })
         {
             throw Problem.otherPlaces
+        }
+        if let dating {
+            // An earlier time may lie in the log of another place.
+            guard !(handlers.node is PlaceView) else { throw Problem.otherPlaces }
+            guard
+                draft.ownEdits.allSatisfy({
+                    [NameEntry.kind, AlarmLimit.kind, FittingRecord.kind].contains($0.key.kind)
+                }),
+                draft.enteredFittings.isEmpty
+            else { throw Problem.badParameter("since", "dates only limits, and the settings of devices and metrics") }
+            (draft.since, draft.reason) = dating
         }
         draft.isDryRun = isDryRun
         let found = await LossReport(of: draft, handlers)

@@ -29,7 +29,7 @@ struct AlarmList: AlarmListService {
         if query.device != nil || query.among != nil, query.kind ?? .fleet == .fleet {
             found += try await members.incidents(query)
         }
-        if query.device != nil || query.among != nil {
+        if query.device != nil || query.among != nil, !query.isForRecord {
             let fittings = plantKeeper.names.fittings
             found.removeAll { fittings.isOfShelf($0.alert.episode) }
         }

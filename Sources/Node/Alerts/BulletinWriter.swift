@@ -34,15 +34,13 @@ struct BulletinWriter {
             let work = try await records.journal(
                 JournalQuery(.work, in: now..<now.advanced(byMicroseconds: CalendarUnit.day.length)))
             return [bulletin.handOver(alarms: current + over, entries: notes + work, settings, names: names, at: now)]
-        case .report:
-            let month = CalendarUnit.month.period(around: bulletin.time, on: settings.clock).lowerBound.advanced(
-                byMicroseconds: -1)
+        case .report, .days:
             let places = bulletin.places(settings).map { place in
                 names.devices.first { Place($0.value.place ?? "") == place }?.value.place ?? place.text
             }
             var reports: [Report] = []
             for place in places.isEmpty ? [nil] : places as [String?] {
-                reports.append(try await writer.report(of: place, around: month, on: settings.clock))
+                reports.append(try await writer.report(of: place, in: bulletin.span(settings), on: settings.clock))
             }
             return [
                 bulletin.message(
@@ -56,7 +54,7 @@ struct BulletinWriter {
     private static func files(of reports: [Report], in language: Language) -> [Bulletin.File] {
         let comma = language.marks(".") == ","
         return reports.enumerated().flatMap { index, report -> [Bulletin.File] in
-            let name = "log-" + report.monthText + (reports.count > 1 ? "-\(index + 1)" : "")
+            let name = report.fileName + (reports.count > 1 ? "-\(index + 1)" : "")
             let sheet = report.document(in: language, isSheet: true).csv(decimalComma: comma)
             return [
                 (name + ".html", "text/html", report.document(in: language, isSheet: false).html(decimalComma: comma)),

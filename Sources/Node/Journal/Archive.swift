@@ -79,7 +79,7 @@ struct Archive: ArchiveService {
 
     func summarise(_ series: Series, with summariser: Summariser) async throws(StoreError) -> Summariser {
         var (summariser, meter) = (summariser, Series?.none)
-        try await forEachPart(of: series, in: summariser.range) { part async throws(StoreError) in
+        try await forEachPart(of: series, in: summariser.window) { part async throws(StoreError) in
             let (own, range) = (part.series, part.range)
             if exchange(&meter, with: own) ?? own != own { summariser.changeMeter() }
             (summariser.window, summariser.conversions) = (range, part.conversions)
@@ -89,13 +89,42 @@ struct Archive: ArchiveService {
     }
 
     func fill(_ log: DayLog, from series: Series) async throws(StoreError) -> DayLog {
-        var log = log
-        try await forEachPart(of: series, in: log.window) { part async throws(StoreError) in
-            let (own, range) = (part.series, part.range)
-            (log.window, log.conversions) = (range, part.conversions)
-            log = try await store.fill(log, from: own)
+        let window = try await ReadingSearch.window(
+            around: log.reach, of: series, isTotal: log.meter?.measure == .total
+        ) {
+            (series, from, limit) async throws(StoreError) in
+            try await store.history(of: series, from: from, to: .distantFuture, after: nil, limit: limit)
+        }
+        var (log, struck) = (log, try await strikes(of: series, in: window))
+        for heir in SeriesCourse.heirs(of: series, at: log.range.lowerBound, plantKeeper.names.fittings) {
+            struck += try await strikes(of: heir, in: window)
+        }
+        try await StruckSpans(struck, of: series, in: window).forEachPart(in: store, until: { false }) {
+            (_, range) async throws(StoreError) in
+            log.window = range
+            log = try await store.fill(log, from: series)
         }
         return log
+    }
+
+    /// A derived reading falls with its operands, for as long as their values held.
+    private func strikes(of series: Series, in range: Range<Instant>) async throws(StoreError) -> [JournalEntry] {
+        var query = JournalQuery(.strike, in: range)
+        (query.device, query.metric, query.limit) = (series.device, series.metric, JournalEntry.countMax)
+        var all = try await store.journal(query)
+        for metric in plantKeeper.names.formulas[series.device]?[series.metric]?.operands ?? [] {
+            (query.metric, query.from) = (metric, min(.epoch, range.lowerBound))
+            let own = try await store.journal(query).filter { $0.metric != nil }
+            for var strike in own.sorted(by: { $0.span.upperBound > $1.span.upperBound }) {
+                let (operand, end) = (Series(device: series.device, metric: metric), strike.span.upperBound)
+                let rest = end..<max(end, range.upperBound)
+                let next = try await firstReading(of: operand, in: rest) ?? rest.upperBound
+                guard range.lowerBound < next else { break }
+                (strike.span, strike.body) = (strike.span.lowerBound..<next, [])
+                all.append(strike)
+            }
+        }
+        return all
     }
 
     private func unstruck(_ query: AnomalyQuery) async throws(StoreError) -> (Series, Instant) -> Bool {
@@ -132,9 +161,7 @@ struct Archive: ArchiveService {
         var (parts, struck) = ([(Part, StruckSpans)](), [JournalEntry]())
         for stretch in chain {
             let (series, span) = (stretch.series, stretch.range.clamped(to: range))
-            var strikes = JournalQuery(.strike, in: range)
-            (strikes.device, strikes.metric, strikes.limit) = (series.device, series.metric, JournalEntry.countMax)
-            struck += try await store.journal(strikes)
+            struck += try await strikes(of: series, in: range)
             if !span.isEmpty || chain.count == 1 {
                 parts.insert((stretch, StruckSpans(struck, of: series, in: span)), at: 0)
             }
@@ -142,7 +169,7 @@ struct Archive: ArchiveService {
         return parts
     }
 
-    private func firstReading(of series: Series, in range: Range<Instant>) async throws(StoreError) -> Instant? {
+    func firstReading(of series: Series, in range: Range<Instant>) async throws(StoreError) -> Instant? {
         do {
             return try await store.history(
                 of: series, from: range.lowerBound, to: range.upperBound, after: nil, limit: 1

@@ -34,7 +34,7 @@ struct JournalKeeper: JournalService {
     func add(_ entry: JournalEntry) async throws(StoreError) -> JournalEntry? {
         var entry = entry
         var random = SystemRandomNumberGenerator()
-        if entry.kind != .note || entry.id.isEmpty { entry.id = JournalEntry.id(using: &random) }
+        if ![.note, .signature].contains(entry.kind) || entry.id.isEmpty { entry.id = JournalEntry.id(using: &random) }
         guard try await store.add(entry) else { return nil }
         await journalGuard?.note(entry)
         try await restudy(after: entry)

@@ -22,7 +22,7 @@ struct OrphanSearch {
     /// Gives `take` the readings step by step, oldest first.
     func run(_ take: (ReadingChoice) async throws(StoreError) -> Void) async throws(StoreError) {
         guard let formula = names.formulas[series.device]?[series.metric],
-            let place = formula.operands.firstIndex(of: choice.series.metric)
+            formula.isOfRows, let place = formula.operands.firstIndex(of: choice.series.metric)
         else { return }
         // The last deleted reading may have held until the next.
         let end = try await page(choice.series, choice.range.upperBound, 1).first?.time ?? .distantFuture
@@ -80,7 +80,7 @@ struct OrphanSearch {
     private func reach(of page: [HistoryPoint]) -> Instant { page.dropFirst(pageMax - 1).last?.time ?? .distantFuture }
 
     private func points(of series: Series, before time: Instant) async throws(StoreError) -> [HistoryPoint] {
-        try await LateJoin.points(of: series, before: time, in: page)
+        try await ReadingSearch.points(of: series, before: time, in: page)
     }
 
     private func page(_ series: Series, _ from: Instant, _ limit: Int) async throws(StoreError) -> [HistoryPoint] {

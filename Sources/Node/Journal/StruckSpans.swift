@@ -39,17 +39,17 @@ struct StruckSpans {
         if !isDone() { try await read(series, start..<range.upperBound) }
     }
 
-    /// Other readings can lie between struck repetitions, and can come at any later time. Only the store knows them.
+    /// Other readings can lie between the struck ones, and can come at any later time. Only the store knows them.
     private func cuts(in span: Range<Instant>, by strikes: [JournalEntry], _ store: any Store) async throws(StoreError)
         -> [Range<Instant>]
     {
-        guard strikes.contains(where: { $0.metric == nil }) else { return [span] }
+        guard strikes.contains(where: { $0.metric == nil || !$0.body.isEmpty }) else { return [span] }
         var (cuts, page, start) = ([Range<Instant>](), [HistoryPoint](), Instant?.some(span.lowerBound))
         repeat {
             page = try await store.history(
                 of: series, from: span.lowerBound, to: span.upperBound, after: page.last, limit: Self.pageMax)
             for point in page {
-                if strikes.contains(where: { $0.strikes(series.metric, at: point.time) }) {
+                if strikes.contains(where: { $0.strikes($0.metric ?? series.metric, at: point.time) }) {
                     start = start ?? point.time
                 } else if let first = start.take(), first < point.time {
                     cuts.append(first..<point.time)

@@ -3,7 +3,7 @@ import Telemetry
 import Transport
 import Upkeep
 
-/// The notes, strikes and views that this node has written lately. The log brings their readings back after a step of
+/// The entries of the journal that this node has written lately. The log brings their readings back after a step of
 /// the store, so they must return too (docs/develop/decisions/0060).
 struct JournalTrail: Equatable, Sendable {
     private struct Write: Equatable {
@@ -25,7 +25,10 @@ struct JournalTrail: Equatable, Sendable {
 
     /// Deeds and the plant bring the other kinds back.
     mutating func note(_ entry: JournalEntry, at time: Instant) {
-        guard [.note, .strike, .view].contains(entry.kind) else { return }
+        guard
+            [.note, .strike, .view, .import, .signature].contains(entry.kind)
+                || (entry.kind == .deletion && entry.device == nil)
+        else { return }
         if safeCount == writes.count { safeCount += 1 }
         writes.append(Write(entry: entry, time: time))
     }
@@ -85,6 +88,8 @@ extension ByteWriter {
         for time in [entry.span.lowerBound, entry.span.upperBound] { write(time.microseconds) }
         write(entry.withdrawal != nil)
         if let withdrawal = entry.withdrawal { write(remark: withdrawal) }
+        writeVarint(entry.body.count)
+        write(bytes: entry.body)
         write(entry.readings != nil)
         guard let readings = entry.readings else { return }
         write(Int64(readings.count))
@@ -109,6 +114,7 @@ extension ByteReader {
         let (from, to) = try (time(), time())
         entry.span = from..<max(from, to)
         if try readFlag() { entry.withdrawal = try remark() }
+        entry.body = Array(try readBytes(count: readCount(of: "bytes", max: remaining)))
         guard try readFlag() else { return entry }
         var readings = JournalEntry.Readings()
         (readings.count, readings.low, readings.high) = try (Int(clamping: readInt64()), readDouble(), readDouble())

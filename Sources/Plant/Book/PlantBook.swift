@@ -22,6 +22,8 @@ package protocol PlantHome: Sendable {
 package actor PlantBook {
     /// How often a change is tried while other nodes change the plant too.
     private static let triesMax = 100
+    /// So many announcements of one setting get a history in a day, so that two senders who disagree cannot fill the list.
+    private static let announcementsMax = 24
 
     private let store: any PlantStore
     private let home: any PlantHome
@@ -34,6 +36,7 @@ package actor PlantBook {
     private var head: PlantHead?
     private var hasFailed = false
     private var random: SeededGenerator
+    private var announcements = (day: Int64.min, counts: [FactKey: Int]())
     private var usualReview: PlantReview.Step?
 
     /// - Parameters:
@@ -97,7 +100,12 @@ package actor PlantBook {
 
     /// The wall clock in an id only orders changes that did not know of each other, as before and after a restore.
     private func commit(_ draft: PlantDraft, at clock: PlantChange.ID) async throws(StoreError) -> Bool {
-        let old = draft.replacedFacts
+        var draft = draft
+        if case let day = draft.time.microseconds / CalendarUnit.day.length, day != announcements.day {
+            announcements = (day, [:])
+        }
+        draft.reannounced = draft.reannounced.filter { announcements.counts[$0, default: 0] < Self.announcementsMax }
+        let (old, counted) = (draft.replacedFacts, draft.reannounced)
         let tick = max(draft.tick.microseconds, PlantChange.tick(of: old.map(\.version).max() ?? 0) + 1)
         let parcel = draft.parcel(as: PlantChange.id(at: tick, salt: Int64(truncatingIfNeeded: random.next())))
         guard !parcel.isEmpty else { return true }
@@ -105,6 +113,7 @@ package actor PlantBook {
         return try await storing.pass { () async throws(StoreError) in
             guard let new = try await store.commit(parcel, at: clock, replacing: replaced) else { return false }
             if new.sequence &- 1 == copy.sequence { copy.sequence = new.sequence }
+            for key in counted { announcements.counts[key, default: 0] += 1 }
             await merge(parcel)
             return true
         }

@@ -11,7 +11,7 @@ package enum PlantRefusal: Error, Hashable, Sendable {
 package struct PlantDraft: Sendable {
     package let before: PlantState
     package private(set) var plant: PlantState
-    /// Nil for what has no history: announcements, sessions and seals.
+    /// Nil for what has no history: most announcements, sessions and seals.
     package let author: String?
     package let time: Instant
     /// The time on the logical clock: later than all earlier changes, also if a wall clock is wrong.
@@ -27,6 +27,8 @@ package struct PlantDraft: Sendable {
     var isFromFile = false
     /// Whether the edit has checked the author's rights itself, because it reaches further than they could by hand.
     package var isVouchedFor = false
+    /// The places and units that a sender replaces. Logs depend on them, so they have a history also without an author.
+    var reannounced: Set<FactKey> = []
     private var touched: Set<FactKey> = []
     /// Those of `touched` that have not got their first value back. A look-up in a large plant is slow, so both ends are here.
     private(set) var changed: [FactKey: (old: Fact?, new: FactValue)] = [:]
@@ -86,10 +88,10 @@ package struct PlantDraft: Sendable {
     package func parcel(as id: PlantChange.ID) -> PlantParcel {
         let (keys, least) = (keys.sorted(), author == nil ? 0 : id)
         let facts = keys.compactMap { key in changed[key].map { Fact(key, $0.new, after: $0.old, atLeast: least) } }
-        guard let author, !facts.isEmpty else { return PlantParcel(facts) }
-        var change = PlantChange(id, at: time, by: author)
+        let told = keys.filter { author == nil ? reannounced.contains($0) : $0 != .origin && $0.kind != WatchPage.kind }
+        guard !facts.isEmpty, author != nil || !told.isEmpty else { return PlantParcel(facts) }
+        var change = PlantChange(id, at: time, by: author ?? "its sender")
         (change.since, change.reason, change.undoes) = (since, reason, undoes)
-        let told = keys.filter { $0 != .origin && $0.kind != WatchPage.kind }
         change.edits = told.compactMap(edit).filter { !$0.onlyFitsLimits }
         return PlantParcel(facts, changes: [change])
     }

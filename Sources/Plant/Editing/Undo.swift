@@ -6,6 +6,7 @@ extension PlantDraft {
     /// - Parameter later: The changes since. They tell a key or a person from a later one of the same name.
     package mutating func undo(_ change: PlantChange, later: [PlantChange] = []) throws(PlantRefusal) {
         undoes = change.id
+        if change.since < change.at { (since, reason) = (change.since, "undone: " + change.reason) }
         if var course = change.enteredFitting.flatMap(plant.record).map(FittingCourse.init) {
             return try course.withdraw(in: &self)
         }

@@ -14,6 +14,9 @@ extension PlantDraft {
         let known = change.devices.flatMap { plant.facts.all(of: NameEntry.kind, about: $0.text) }
         let plan = change.plan(over: known.compactMap { NameEntry($0) })
         guard plan.growth <= 0 || plant.names.count <= change.entriesMax - plan.growth else { return .full }
+        for entry in plan.entries where author == nil && entry.field.decidesLog {
+            if plant.names[entry.device].text(entry.field) != nil { reannounced.insert(entry.key) }
+        }
         setKeepingRules(Dictionary(plan.entries.map { ($0.key, $0.factValue) }) { $1 })
         FittingCourse.follow(plan.entries, in: &self)
         return plan.outcome

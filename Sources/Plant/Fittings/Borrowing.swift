@@ -9,8 +9,9 @@ package struct Borrowing: Sendable {
     package let name: String?
     /// Today's path of the place that it has left.
     package let place: String?
-    /// The readings that the log of that place no longer has.
+    /// How long it was there by the plant, and from when the fitting counts its readings for the new place.
     package let span: Range<Instant>
+    package let fittedAt: Instant
     package let remark: Alarm.Remark
 
     init?(_ record: FittingRecord) {
@@ -20,7 +21,7 @@ package struct Borrowing: Sendable {
         let places = [gift(.place)?.former, gift(.place)?.given].map { Place($0?["text"] ?? "") }
         let isMoved = places[0] != .whole && places[0] != places[1]
         guard isMoved || start < fitting.at && (fitting.isSpare || fitting.dating == .person) else { return nil }
-        (device, place) = (fitting.new, record.place)
+        (device, place, fittedAt) = (fitting.new, record.place, fitting.at)
         name = gift(.name)?.former["text"].flatMap { $0.isEmpty ? nil : $0 }
         span = start..<max(start, fitting.at, isMoved ? fitting.entered : fitting.at)
         remark = Alarm.Remark(by: record.author ?? "", at: fitting.entered, note: "")

@@ -35,7 +35,18 @@ package enum SeriesCourse {
         return all + [Stretch(series: series, range: min(own ?? .distantPast, end)..<end, conversions: conversions)]
     }
 
-    private static func changeOver<Failure>(
+    /// The series that have continued this one, which show its readings as theirs.
+    package static func heirs(of series: Series, at time: Instant, _ fittings: Fittings) -> [Series] {
+        let exit = fittings[series.device].first {
+            $0.hasBegun && time < $0.reused ?? .distantFuture && $0.old == series.device
+        }
+        return fittings.onward(from: exit).reduce(into: []) { heirs, fitting in
+            let metric = (heirs.last ?? series).metric
+            heirs.append(Series(device: fitting.new, metric: fitting.matches[old: metric].new ?? metric))
+        }
+    }
+
+    static func changeOver<Failure>(
         _ fitting: Fitting, from old: Series, to new: Series,
         _ first: (Series, Range<Instant>) async throws(Failure) -> Instant?
     ) async throws(Failure) -> Instant {

@@ -71,6 +71,11 @@ package struct PlaceHistory: Sendable {
     /// The same just after a change.
     func today(_ path: String, of change: PlantChange) -> String { today(path) { $0.tick > change.tick } }
 
+    /// Today's path of the place that was around a former one.
+    func parent(of former: MovedPlace.Former) -> String {
+        today(Place.levels(of: former.path).dropLast().joined(separator: "/")) { $0.tick >= former.tick }
+    }
+
     private func today(_ path: String, isLater: (MovedPlace.Former) -> Bool) -> String {
         guard !departures.isEmpty else { return path }
         let levels = Place.levels(of: path)

@@ -175,6 +175,8 @@ package struct AlarmQuery: Hashable, Sendable {
     package var currentAt: Instant?
     /// Selects only alarms that an operator accepted at or after this time.
     package var acceptedSince: Instant?
+    /// Whether a selection also has what its sensors raised before a fitting took them elsewhere.
+    package var isForRecord = false
     package var limit: Int
 
     package init(

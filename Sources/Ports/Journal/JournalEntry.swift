@@ -7,7 +7,12 @@ package struct JournalEntry: Hashable, Sendable {
         case note
         /// The readings of a series in the span count nowhere. For a strike without a metric, see `strikes(_:at:)`.
         case strike
+        /// For a whole device, `link` is its id, and `place` is where it was.
         case deletion
+        /// One part of a file. `body` lists its devices.
+        case `import`
+        /// `link` is the digest of a signed log, and `body` the log. Only a query by id reads that.
+        case signature
         /// The alarms of a device or a place are not sent during the span.
         case work
         /// `link` is the id of the new device.
@@ -44,6 +49,14 @@ package struct JournalEntry: Hashable, Sendable {
     /// Who took the entry back. It stays on record.
     package var withdrawal: Alarm.Remark?
 
+    /// For a strike, the `StruckTimes`. Without them it covers its whole span.
+    package var body: [UInt8] = []
+
+    package var importedDevices: [DeviceID] {
+        get { body.split(separator: 0).map { DeviceID(unchecked: String(decoding: $0, as: UTF8.self)) } }
+        set { body = newValue.flatMap { Array($0.text.utf8) + [0] } }
+    }
+
     package static let textBytesMax = 4_096
     /// The most entries in a store, and in one answer.
     package static let countMax = 500_000
@@ -63,7 +76,7 @@ package struct JournalEntry: Hashable, Sendable {
     /// Whether this strike covers a reading of its device. A strike without a metric covers all series, but only at
     /// whole steps from its start, where a source has repeated values (docs/develop/decisions/0059).
     package func strikes(_ other: Metric, at time: Instant) -> Bool {
-        guard span.contains(time) else { return false }
+        guard span.contains(time), body.isEmpty || StruckTimes(body).contains(time) else { return false }
         return metric.map { $0 == other } ?? time.microseconds(since: span.lowerBound).isMultiple(of: Self.strikeStep)
     }
 

@@ -66,7 +66,10 @@ package protocol ArchiveService: Sendable {
         of series: Series, from: Instant, to: Instant, points: Int
     ) async throws(StoreError) -> [HistoryPoint]?
 
-    /// Gives the log the readings of a series in its window.
+    /// The time of the first reading that this very sensor has stored in the range.
+    func firstReading(of series: Series, in range: Range<Instant>) async throws(StoreError) -> Instant?
+
+    /// Gives the log the readings of this very sensor, in its range and around it, without those that are struck out.
     func fill(_ log: DayLog, from series: Series) async throws(StoreError) -> DayLog
 
     /// What the detector takes as usual during `from..<to`; empty while that is unknown.

@@ -295,6 +295,6 @@ enum SQLiteMigrations {
         PlantSchema.addition(.sqlite), SQLDialect.sqlite.turnColumns, ActTable.addition(.sqlite),
         SQLDialect.sqlite.receiptColumns, SQLDialect.sqlite.findingColumns, MemberTable.endings,
         UnscoredTable.addition,
-        ImportClaims.addition(.sqlite), BackdatedTable.addition,
+        ImportClaims.addition(.sqlite), BackdatedTable.addition, JournalTable.bodies(.sqlite),
     ]
 }

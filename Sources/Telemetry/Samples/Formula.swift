@@ -3,6 +3,8 @@ package struct Formula: Hashable, Sendable {
     /// Raw values are stored and in the API.
     package enum Operation: String, Sendable, CaseIterable {
         case sum, difference, ratio
+        /// What a meter has counted since midnight.
+        case dayUse = "day_use"
     }
 
     package let operation: Operation
@@ -12,13 +14,18 @@ package struct Formula: Hashable, Sendable {
 
     package static let operandsMax = 16
 
-    /// - Returns: nil unless a sum has at least one operand, and another operation has two.
+    /// - Returns: nil unless a sum has at least one operand, a day's use has one, and another operation has two.
     package init?(_ operation: Operation, of operands: [Metric], scale: Double = 1, offset: Double = 0) {
-        guard operation == .sum ? (1...Self.operandsMax).contains(operands.count) : operands.count == 2,
+        guard
+            operation == .sum
+                ? (1...Self.operandsMax).contains(operands.count) : operands.count == (operation == .dayUse ? 1 : 2),
             Set(operands).count == operands.count, scale.isFinite, offset.isFinite
         else { return nil }
         (self.operation, self.operands, self.scale, self.offset) = (operation, operands, scale, offset)
     }
+
+    /// Whether each result follows from the operands' values of one moment.
+    package var isOfRows: Bool { operation != .dayUse }
 
     /// The stored form. No metric has a tab.
     package var text: String {
@@ -33,12 +40,12 @@ package struct Formula: Hashable, Sendable {
         self.init(operation, of: parts[3...].map(Metric.init(unchecked:)), scale: scale, offset: offset)
     }
 
-    /// - Parameter values: One for each operand.
+    /// - Parameter values: One for each operand: its value, or its use.
     /// - Returns: nil if the result is not finite, as after a division by zero.
     package func result(of values: [Double]) -> Double? {
         let inner =
             switch operation {
-            case .sum: values.reduce(0, +)
+            case .sum, .dayUse: values.reduce(0, +)
             case .difference: values[0] - values[1]
             case .ratio: values[0] / values[1]
             }

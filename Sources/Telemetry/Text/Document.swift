@@ -4,6 +4,12 @@ package struct Document: Hashable, Sendable {
         case text(String)
         /// Nil leaves the cell empty.
         case number(Double?)
+        /// A text that stands out.
+        case marked(String)
+        /// The lowest and highest value of each column, and a line. Only a page shows it.
+        case chart([ClosedRange<Double>?], bound: Double?)
+        /// Room to write by hand.
+        case blank
     }
 
     package struct Table: Hashable, Sendable {
@@ -11,7 +17,9 @@ package struct Document: Hashable, Sendable {
         package let headings: [String]
         package let rows: [[Cell]]
         /// A sentence below the title.
-        package let remark: String
+        package var remark: String
+        /// Whether it has many narrow columns of equal width.
+        package var isGrid = false
 
         package init(_ title: String, _ headings: [String], _ rows: [[Cell]], remark: String = "") {
             (self.title, self.headings, self.rows, self.remark) = (title, headings, rows, remark)

@@ -29,7 +29,7 @@ struct LostWatches: Decodable {
         if loses_total > lines.count { lines.append("In all, \(loses_total) watches are lost.") }
         for id in borrows ?? [] {
             lines.append(
-                "The sensor \(id) no longer watches what it has measured so far, and those readings leave the log.")
+                "The sensor \(id) no longer watches what it has measured so far.")
         }
         for id in needs_key ?? [] {
             lines.append(

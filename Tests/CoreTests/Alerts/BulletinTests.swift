@@ -44,6 +44,14 @@ import Testing
         #expect(due == [[], ["2026-04-01 06:00"], []])
     }
 
+    @Test(arguments: [("mon: report at 06:00", "2026-03-23 00:00"), ("daily-report at 06:00", "2026-03-29 00:00")])
+    func aReportOfDaysCoversThoseSinceTheLast(rule: String, from: String) throws {
+        let settings = try settings("digest never", rule)
+        let spans = Bulletin.due(settings, at: try time("2026-03-30T04:01:00Z")).map { $0.span(settings) }
+        #expect(
+            spans.flatMap { [$0.lowerBound, $0.upperBound] }.map(settings.clock.minute) == [from, "2026-03-30 00:00"])
+    }
+
     @Test func theHandOverTellsWhatHappenedSinceTheOneBefore() throws {
         var settings = try settings("digest never", "hand-over at 06:00|14:00|22:00")
         settings.language = .german

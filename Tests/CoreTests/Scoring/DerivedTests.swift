@@ -14,7 +14,7 @@ struct DerivedTests {
         var leading = LeadingOperands()
         var log: [ReadingBatch] = []
         var stored: [Reading: Verdict] = [:]
-        let names: NameCatalogue
+        var names: NameCatalogue
         private var position = LogPosition.start
 
         init(operands: [String] = ["a", "b"]) throws {
@@ -175,11 +175,26 @@ struct DerivedTests {
     @Test(arguments: [0, 10_000, -10_000] as [Int64]) func anOperandThatLagsFindsItsOwnRows(offset: Int64) throws {
         var bench = try Bench()
         let seconds: [Int64] = [120, 180, 240, 300, 360, 420, 430]
+        // With one reading, it could otherwise be a set-point.
+        bench.names = bench.names.applying([NameEntry(SlotBench.device, .holdsFor(Self.series("b").metric), "1m")])
         for name in ["a", "b"] { send(name, [60], to: &bench) }
         send("a", seconds, to: &bench)
         send("b", seconds, offset: offset, to: &bench)
         #expect(sums(in: bench) == [120] + seconds.map { 2 * $0 })
         #expect(bench.queue.takeLate() == LateRows())
+    }
+
+    @Test(arguments: [0, 10_000, -10_000] as [Int64]) func oneThatSeemedASetPointHasItsRowsReplaced(offset: Int64)
+        throws
+    {
+        var bench = try Bench()
+        let seconds: [Int64] = [120, 180, 240, 300, 360, 420, 430]
+        for name in ["a", "b"] { send(name, [60], to: &bench) }
+        send("a", seconds, to: &bench)
+        send("b", seconds, offset: offset, to: &bench)
+        #expect(Set(sums(in: bench)).isSuperset(of: seconds.map { 2 * $0 }))
+        let outdated = bench.queue.takeLate().outdated[Self.series("sum")]
+        #expect(outdated == Instant(microseconds: 120_000_000 + offset)...Instant(microseconds: 430_000_000))
     }
 
     @Test func theStoreJoinsWhatTheOwnerCannotKeep() throws {

@@ -46,6 +46,72 @@ extension Serial {
             #expect(isListed && isCut)
         }
 
+        @Test func aSignedMonthStaysAndGetsAddenda() throws {
+            let node = try NodeProcess.ready(at: Nodes.place(in: TemporaryFolder(), ["--time-zone", "Europe/Berlin"]))
+            let wrong = Self.start + 19 * Self.day + Self.hour
+            func log() throws -> [String: Any] {
+                try #require(try JSONSerialization.jsonObject(with: Data(node.get(Self.report).body)) as? [String: Any])
+            }
+            func addenda() throws -> [String] {
+                (try log()["addenda"] as? [[String: Any]] ?? []).compactMap { $0["kind"] as? String }
+            }
+            func figures() throws -> Data {
+                try JSONSerialization.data(withJSONObject: log()["series"] ?? [], options: .sortedKeys)
+            }
+            try upload(to: node, wrong: wrong)
+            try ask(node, "PATCH", "/devices/freezer", #"{"place":"Cold store"}"#)
+            try ask(node, "PUT", "/limits/frozen", #"{"type":"t","high":-18}"#)
+            let before = try figures()
+            let signed = try ask(node, "POST", "/report/sign", #"{"place":"Cold store","month":"2025-03","by":"Anna"}"#)
+            let (digest, file) = (
+                try #require(signed.firstMatch(of: /"digest":"(\w{64})"/)).1,
+                try node.get(Self.report + "&format=signed").body
+            )
+            try ask(node, "PUT", "/limits/frozen", #"{"type":"t","high":0}"#)
+            try ask(node, "PATCH", "/devices/freezer", #"{"place":"Yard"}"#)
+            #expect(try addenda().filter { $0 != "alarm" } == [])
+            try ask(
+                node, "POST", "/history/strike",
+                #"{"device_id":"freezer","type":"t","from":\#(wrong),"to":\#(wrong),"reason":"Loose plug"}"#)
+            #expect(try addenda().filter { $0 != "alarm" } == ["strike", "day"])
+            try ask(node, "DELETE", "/devices/freezer", "")
+            #expect(try addenda().contains("deletion") && figures() == before)
+            let page = try node.get(Self.report + "&format=html").text
+            #expect(page.contains(digest) && page.contains("Signed by Anna"))
+            #expect(try node.get(Self.report + "&format=signed").body == file)
+        }
+
+        @Test func onlyAChangeThatIsDatedBackAltersThePast() throws {
+            let node = try NodeProcess.ready(at: Nodes.place(in: TemporaryFolder(), ["--time-zone", "Europe/Berlin"]))
+            func isWarm() throws -> Bool { try node.get(Self.report).text.contains(#""seconds_beyond_limit":12600"#) }
+            try upload(to: node, wrong: 0)
+            try ask(node, "PATCH", "/devices/freezer", #"{"place":"Cold store"}"#)
+            try ask(node, "PUT", "/limits/frozen", #"{"type":"t","high":-18}"#)
+            try ask(node, "PATCH", "/devices/freezer/metrics/t", #"{"holds_for":"1s","valid":{"high":-15}}"#)
+            #expect(try isWarm())
+            try ask(node, "PUT", "/limits/frozen?since=\(Self.start)&reason=Typo", #"{"type":"t","high":0}"#)
+            #expect(try !isWarm() && node.get(Self.report).text.contains("Typo"))
+            let id = try #require(try node.get("/changes").text.firstMatch(of: /"id":"(\d+)"/)).1
+            try ask(node, "POST", "/changes/\(id)/undo", "{}")
+            #expect(try isWarm())
+        }
+
+        @Test func aLimitWatchesADaysUse() throws {
+            let now = Int(Date().timeIntervalSince1970)
+            // There it is between noon and one.
+            let ahead = 12 - now % Self.day / Self.hour
+            let zone = "Etc/GMT\(ahead > 0 ? "-" : "+")\(abs(ahead))"
+            let node = try NodeProcess.ready(at: Nodes.place(in: TemporaryFolder(), ["--time-zone", zone]))
+            let messages = (-48...0).map {
+                #"{"device_id":"main","timestamp":\#((now / Self.hour + $0) * Self.hour),"metrics":[{"type":"kwh","value":\#(900 + 2 * $0)}]}"#
+            }
+            try ask(node, "POST", "/data", "[\(messages.joined(separator: ","))]")
+            _ = try node.waitForLedger { $0.pending == 0 }
+            try ask(node, "PATCH", "/devices/main/metrics/today", #"{"formula":{"operation":"day_use","of":["kwh"]}}"#)
+            try ask(node, "PUT", "/limits/budget", #"{"type":"today","high":20,"for":"0s"}"#)
+            try node.expect("the alarm") { try node.get("/alarms").text.contains(#""value":24,"#) }
+        }
+
         private func check(store: String?) throws {
             var place = try Nodes.place(in: TemporaryFolder(), ["--time-zone", "Europe/Berlin"])
             if let store { place.store = store }
@@ -111,7 +177,9 @@ extension Serial {
                 let values = pairs.map(\.0.value)
                 let beyond = pairs.filter { $0.0.value > -18 }.map { $1.time.timeIntervalSince($0.time) }.reduce(0, +)
                 #expect(day.count == values.count && day.min == values.min() && day.max == values.max(), "\(day)")
-                #expect(abs(day.mean - values.reduce(0, +) / Double(values.count)) < 1e-9, "\(day)")
+                // The reading before a gap holds for one minute.
+                let held = pairs.map { $1.time.timeIntervalSince($0.time) }.map { $0 > 300 ? 60 : $0 }
+                #expect(abs(day.mean - zip(values, held).map(*).reduce(0, +) / held.reduce(0, +)) < 1e-9, "\(day)")
                 #expect(day.secondsBeyondLimit == beyond, "\(day)")
             }
             return days

@@ -18,6 +18,7 @@ extension ConformanceCase {
         struck.add(850)
         (strike.id, strike.device, strike.metric) = ("s", Make.series("d").device, Make.series("d").metric)
         (strike.span, strike.readings) = (Make.time(-20)..<Make.time(-10), struck)
+        strike.body = [0, 1, 255]
         (note.id, note.place, note.link) = ("n", "Hall", "alarm")
         for entry in [strike, note, strike] { #expect(try await store.add(entry)) }
         #expect(try await store.journal(JournalQuery(.note, .strike)) == [note, strike])
@@ -63,10 +64,11 @@ extension ConformanceCase {
         try await store.append(
             Array(readings[4_000...]) + Make.readings(Make.series("d", "other"), -200_000 ..< -199_000))
         try await store.append(Array(readings[..<4_000]))
-        let empty = DayLog(
-            days: [Make.time(-300_000)..<Make.time(-200_000), Make.time(-200_000)..<Make.time(-100_000)],
-            limits: [AlarmLimit(id: "l", metric: series.metric, low: -3, high: nil)],
-            sieve: ErrorSieve(valid: nil, codes: []), hasStates: false)
+        var terms = DayLog.Terms()
+        terms.limits = [DatedLimit(AlarmLimit(id: "l", metric: series.metric, low: -3, high: nil))]
+        var empty = DayLog(
+            days: [Make.time(-300_000)..<Make.time(-200_000), Make.time(-200_000)..<Make.time(-100_000)], terms)
+        empty.window = Make.time(-386_400)..<Make.time(-13_600)
         var expected = empty
         for reading in readings where empty.window.contains(reading.time) {
             expected.add(reading.value, at: reading.time)

@@ -174,12 +174,17 @@ import Testing
         }
         let found = try await store.summarise(series, with: empty)
         func figures(_ all: Summariser) -> [[Double]] {
-            all.periods.map {
-                [Double($0.count), $0.low, $0.mean, $0.high, $0.first, $0.last, all.isCounter ? $0.use : 0]
+            var all = all
+            all.finish(at: all.range.upperBound)
+            return all.periods.map {
+                [
+                    Double($0.count), $0.low, $0.mean, $0.high, $0.first, $0.last, $0.use?.amount ?? 0,
+                    ($0.meanOverTime * 1e6).rounded(),
+                ]
             }
         }
         #expect(figures(found) == figures(expected) && found.leftOut == expected.leftOut)
-        #expect(found.isCounter == ["counter", "reset"].contains(kind))
+        #expect((found.meter.measure == .total) == ["counter", "reset"].contains(kind))
     }
 
     @Test func aStoreBeyondItsLimitNamesTheTimeThatMakesItFit() async throws {

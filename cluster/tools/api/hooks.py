@@ -75,6 +75,9 @@ def filter_case(context: schemathesis.HookContext, case: schemathesis.Case[Any])
     """Drops cases that fit the schema but are invalid: names over the byte limit, long durations, empty limits."""
     if not is_good(case):
         return True
+    # A schema cannot require `since` to be in the past, and to come with a reason.
+    if case.operation.path == "/limits/{id}" and "since" in (case.query or {}):
+        return False
     if lasts_too_long(case) or is_empty_limit(case) or has_long_state(case.body):
         return False
     parts = [case.path_parameters, case.query, case.body if isinstance(case.body, (dict, list)) else None]

@@ -2,22 +2,30 @@ package import Ports
 import SQL
 package import Telemetry
 
-/// Reads for a report. The server sends a page as two arrays, which costs a fraction of sending its rows.
+/// Reads for a report or a summary. The server sends a page as two arrays, which costs a fraction of sending its rows.
 extension PostgresStore {
     private static let packedMax = 200_000
     /// `array_send` writes a head, and then each element after its length.
     private static let packedBytes = (head: 20, length: 4, element: 12)
 
     package func fill(_ log: DayLog, from series: Series) async throws(StoreError) -> DayLog {
+        try await pour(series, into: log)
+    }
+
+    package func summarise(_ series: Series, with summariser: Summariser) async throws(StoreError) -> Summariser {
+        try await pour(series, into: summariser)
+    }
+
+    private func pour<Sink: ReadingSink>(_ series: Series, into sink: Sink) async throws(StoreError) -> Sink {
         // Two connections let the server use two processors.
         let (session, chunks, doing) = (series.key.hash % 2 == 0 ? historian : searcher, chunks, "reading for a report")
         let (id, map) = try await use(session, doing, isRead: true) { link throws(Failure) in
             (try SeriesLookUp.id(of: series, link), try chunks.map(link))
         }
-        var log = log
-        for window in map.windows(in: log.window) {
+        var sink = sink
+        for window in map.windows(in: sink.window) {
             var (last, count) = ((time: window.range.lowerBound, value: -Double.infinity), Self.packedMax)
-            while count == Self.packedMax {
+            while count == Self.packedMax, !sink.isOverfull {
                 try Self.goOn()
                 let page = try await use(session, doing, isRead: true) { [last] link throws(Failure) in
                     try Self.packed(id, after: last, before: window.range.upperBound, link)
@@ -29,11 +37,11 @@ extension PostgresStore {
                         PostgresTime.instant(Self.element(index, of: page.times)),
                         Double(bitPattern: UInt64(bitPattern: Self.element(index, of: page.values)))
                     )
-                    log.add(last.value, at: last.time)
+                    sink.add(last.value, at: last.time)
                 }
             }
         }
-        return log
+        return sink
     }
 
     private static func element(_ index: Int, of array: [UInt8]) -> Int64 {

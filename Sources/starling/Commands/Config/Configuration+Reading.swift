@@ -125,7 +125,8 @@ extension Configuration {
                 offset: try value.given("offset")?.number() ?? 0)
         else {
             throw value.fault(
-                "must be the difference or ratio of two metrics, or the sum of 1 to \(Formula.operandsMax)")
+                "must be the difference or ratio of two metrics, the day_use of one, or the sum of 1 to \(Formula.operandsMax)"
+            )
         }
         return formula
     }

@@ -3,7 +3,7 @@ package import Telemetry
 /// Finds a sensor's errors among stored readings, by what is known of the series now. That also covers readings which were
 /// stored before the series had a valid range.
 package struct ErrorSieve: Sendable {
-    private let valid: ValidRange?
+    var valid: ValidRange?
     private let codes: [Double]
     private var measured: Double?
 

@@ -23,6 +23,9 @@ package struct SpanDigest: Hashable, Sendable {
         (start, end, first, last, low, high, scaledSum) = (time, time, value, value, value, value, value * Self.scale)
     }
 
+    /// The mean microseconds between two readings.
+    var pause: Int64 { max(0, end.microseconds(since: start)) / Int64(max(1, count - 1)) }
+
     package mutating func add(_ value: Double, at time: Instant) {
         if value > last { rises += 1 }
         if value < last { falls = true }

@@ -1,0 +1,98 @@
+import Telemetry
+
+/// Finds the rise that nobody has used, as after a chip's reset or an exchange behind the same address. A burst pipe is
+/// none, because it goes on.
+struct LeapSieve: Sendable {
+    private struct Sum {
+        var amount = 0.0
+        var length = 0.0
+        var readings = 0
+        var rises = 0
+
+        /// The use per microsecond.
+        var rate: Double { length > 0 ? amount / length : 0 }
+
+        mutating func add(_ rise: Rise, over microseconds: Int64) {
+            (amount, length) = (amount + rise.amount, length + Double(microseconds))
+            (readings, rises) = (readings + rise.readings, rises + rise.rises)
+        }
+    }
+
+    private struct Suspect {
+        var rise: Rise
+        /// The rate that would explain it.
+        let needed: Double
+        let before: (rate: Double, rises: Int)
+        var after = Sum()
+    }
+
+    private static let day = CalendarUnit.day.length
+    /// A leap exceeds the use of so many busy days, and this multiple of such use since the total last moved.
+    private static let daysMin = 3
+    private static let times = 10.0
+    /// The neighbours that decide: the days before, with at least so many readings, and a day and so many readings after.
+    private static let readingsBefore = 32
+    private static let readingsAfter = 3
+    /// With fewer rises among them, nothing is known to be usual.
+    private static let risesMin = 20
+    private static let suspectsMax = 8
+
+    /// The last days of UTC that had readings, and the present one.
+    private var days: [Sum] = []
+    private var busiest = 0.0
+    private var today = (number: Int64.min, sum: Sum())
+    private var reached: Instant?
+    private var movedAt: Instant?
+    private var suspects: [Suspect] = []
+
+    private var rate: Double { max(busiest, today.sum.rate) }
+
+    func isUsual(_ amount: Double) -> Bool {
+        suspects.isEmpty && amount <= rate * Double(Self.daysMin) * Double(Self.day)
+    }
+
+    mutating func take(_ rise: Rise, _ sure: inout [Rise]) {
+        let end = rise.span.upperBound
+        let length = end.microseconds(since: exchange(&reached, with: end) ?? rise.span.lowerBound)
+        for index in suspects.indices { suspects[index].after.add(rise, over: length) }
+        while let after = suspects.first?.after, after.length >= Double(Self.day), after.readings >= Self.readingsAfter
+        {
+            sure.append(Self.judge(suspects.removeFirst()))
+        }
+        let still = Double(end.microseconds(since: movedAt ?? rise.span.lowerBound))
+        let needed = rise.amount / max(Double(Self.daysMin) * Double(Self.day), Self.times * still)
+        if rise.amount > 0 || movedAt == nil { movedAt = end }
+        let goesOn = suspects.last.map {
+            $0.after.readings <= Self.readingsAfter && rise.amount <= Self.times * $0.rise.amount
+        }
+        guard needed > rate, goesOn != true, rate > 0 || suspects.isEmpty, suspects.count < Self.suspectsMax else {
+            remember(rise, over: length)
+            return sure.append(rise)
+        }
+        let rises = days.reduce(today.sum.rises) { $0 + $1.rises }
+        suspects.append(Suspect(rise: rise, needed: needed, before: (rate, rises)))
+    }
+
+    mutating func finish(_ sure: inout [Rise]) { sure += exchange(&suspects, with: []).map(Self.judge) }
+
+    private mutating func remember(_ rise: Rise, over length: Int64) {
+        if case let number = rise.span.upperBound.microseconds / Self.day, number != today.number {
+            days.append(exchange(&today, with: (number, Sum())).sum)
+            while days.count > Self.daysMin, days.dropFirst().reduce(0, { $0 + $1.readings }) >= Self.readingsBefore {
+                days.removeFirst()
+            }
+            busiest = days.map(\.rate).max() ?? 0
+        }
+        today.sum.add(rise, over: length)
+    }
+
+    private static func judge(_ suspect: Suspect) -> Rise {
+        guard suspect.needed > suspect.after.rate, suspect.before.rises + suspect.after.rises >= risesMin else {
+            return suspect.rise
+        }
+        var rise = suspect.rise
+        let rate = suspect.after.readings > 0 ? suspect.after.rate : suspect.before.rate
+        (rise.leap, rise.amount) = (rise.amount, rate * Double(rise.span.length))
+        return rise
+    }
+}

@@ -1,0 +1,111 @@
+import Plant
+import Ports
+import Telemetry
+
+/// Reads the figures of a log's lines from the store.
+struct LineReader: Sendable {
+    struct Order: Sendable {
+        let entries: [NameEntry]
+        fileprivate let series: Series
+        fileprivate let span: Range<Instant>
+        fileprivate let names: DeviceNames
+        fileprivate var terms = DayLog.Terms()
+        /// A line without readings is a finding only if it should have had some.
+        fileprivate let isExpected: Bool
+
+        init(_ posting: Posting, of row: DeviceRow, _ limits: [DatedLimit], for report: Report) {
+            (series, span) = (posting.series, posting.span.clamped(to: report.span))
+            entries = posting.entries(at: span.upperBound.advanced(byMicroseconds: -1))
+            let labels = report.names[row.device].labels.map { NameEntry(row.device, .label($0), $1) }
+            let then = NameCatalogue().applying(entries + labels)
+            names = then[row.device]
+            (terms.limits, terms.validRanges, terms.countsFrom) = (
+                limits, posting.validRanges, posting.settled.lowerBound
+            )
+            terms.unitSpan = posting.unitSpan
+            terms.course = Course(holding: then.roles.holding(of: series), lastHeard: row.lastHeard)
+            isExpected =
+                span.upperBound.microseconds(since: row.firstSeen) > Course.gapMin
+                && !(row.isRetired && row.lastHeard < span.lowerBound)
+        }
+    }
+
+    let source: any LogSource
+    let report: Report
+
+    private static let readersMax = 4
+    private static let highlightsMax = 6
+    /// A chart has so many columns. The excursion takes the middle half.
+    private static let chartWidth: Int64 = 60
+
+    /// - Returns: In the order of their names.
+    func lines(_ orders: [Order]) async throws(StoreError) -> [Report.Line] {
+        let first = CalendarUnit.day.period(around: report.span.lowerBound, on: report.clock)
+        let days = Array(
+            sequence(first: first) { CalendarUnit.day.period(around: $0.upperBound, on: report.clock) }
+                .prefix { $0.lowerBound < min(report.span.upperBound, report.made) })
+        let results = await withTaskGroup(of: Result<Report.Line?, StoreError>.self) { group in
+            var results: [Result<Report.Line?, StoreError>] = []
+            for (index, order) in orders.enumerated() {
+                if index >= Self.readersMax, let result = await group.next() { results.append(result) }
+                group.addTask { await line(order, on: days) }
+            }
+            for await result in group { results.append(result) }
+            return results
+        }
+        var lines: [Report.Line] = []
+        for result in results { if let line = try result.get() { lines.append(line) } }
+        func rank(_ line: Report.Line) -> (String, Series, Instant) {
+            (line.names.name ?? line.series.device.text, line.series, line.log.range.lowerBound)
+        }
+        return lines.map { (rank($0), $0) }.sorted { $0.0 < $1.0 }.map(\.1)
+    }
+
+    private func line(_ order: Order, on days: [Range<Instant>]) async -> Result<Report.Line?, StoreError> {
+        do {
+            let (series, span) = (order.series, order.span)
+            let usual = try await source.usual(of: series, at: report.made)
+            var terms = order.terms
+            let measure = usual.measure(of: series.metric, in: order.names)
+            terms.errorCodes = usual.errorCodes(of: measure)
+            let meter = Meter(measure, in: span, by: .day, on: report.clock)
+            let own = days.map { $0.clamped(to: span) }.filter { !$0.isEmpty }
+            var log = try await source.fill(DayLog(days: own, terms, meter: meter), from: series)
+            log.finish(at: report.made)
+            let isExpected = order.isExpected && report.names.roles.role(of: series) != .dropped
+            let isShown = isExpected || !log.days.allSatisfy(\.isEmpty)
+            return .success(isShown ? Report.Line(series: series, names: order.names, log: log) : nil)
+        } catch {
+            return .failure(error)
+        }
+    }
+
+    /// The gravest and longest excursions. Each series has its turn before any has a second, and measurements precede contacts.
+    func highlights(of lines: [Report.Line]) async throws(StoreError) -> [Report.Highlight] {
+        let ranked = lines.flatMap { line in
+            line.log.excursions.map { (rank: (-Int($0.limit.priority.rawValue), -$0.span.length), one: $0) }
+                .sorted { $0.rank < $1.rank }.prefix(Self.highlightsMax).enumerated().map { turn, own in
+                    (
+                        rank: (turn, line.log.hasOnlyStates ? 1 : 0, own.rank.0, own.rank.1),
+                        highlight: Report.Highlight(line: line, excursion: own.one)
+                    )
+                }
+        }
+        var chosen = ranked.sorted { $0.rank < $1.rank }.prefix(Self.highlightsMax).map(\.highlight)
+        for (index, one) in chosen.enumerated() {
+            let step = max(1, one.excursion.span.length / (Self.chartWidth / 2))
+            let start = one.excursion.span.lowerBound.advanced(byMicroseconds: -step * Self.chartWidth / 4)
+            let columns = (0..<Self.chartWidth).map {
+                start.advanced(byMicroseconds: $0 * step)..<start.advanced(byMicroseconds: ($0 + 1) * step)
+            }
+            var log = try await source.fill(DayLog(days: columns, one.line.log.terms), from: one.line.series)
+            log.finish(at: report.made)
+            var last: ClosedRange<Double>?
+            chosen[index].chart = log.days.map { column in
+                last = column.low.map { $0...(column.high ?? $0) } ?? (column.inGaps > 0 ? nil : last)
+                return column.span.overlaps(one.line.log.range) && column.span.lowerBound < report.made ? last : nil
+            }
+        }
+        return chosen
+    }
+}

@@ -1,0 +1,91 @@
+package import Plant
+package import Ports
+package import Telemetry
+
+/// Gathers a log from what held at its time (docs/develop/decisions/0075). Give it the whole node, so that all readers of a
+/// place get the same.
+package struct ReportWriter: Sendable {
+    private let source: any LogSource
+    private let plant: any PlantService
+
+    private static let seriesMax = 2_000
+
+    package init(from source: any LogSource, plant: any PlantService) { (self.source, self.plant) = (source, plant) }
+
+    package init(_ node: any NodeService, plant: any PlantService) {
+        self.init(from: NodeRecords(node: node), plant: plant)
+    }
+
+    /// - Parameters:
+    ///   - areas: The parts of the place that the reader has, if that is not all.
+    ///   - keptFrom: See `Report.dropped`.
+    package func report(
+        of place: String?, within areas: [Place]? = nil, in span: Range<Instant>, on clock: LocalClock,
+        keptFrom: Instant? = nil
+    ) async throws(StoreError) -> Report {
+        let state = try await plant.freshPlant()
+        let start = span.lowerBound.advanced(byMicroseconds: -SilenceTimeout.longest)
+        let past = PastNames(state, changes: try await plant.allChanges(since: start), since: start)
+        var scope = LogScope(areas ?? [Place(place ?? "")], in: span, past, state.names)
+        var report = Report(place: place, span: span, clock: clock, made: source.time, names: state.names)
+        report.dropped = keptFrom.flatMap { $0 > span.lowerBound ? span.lowerBound..<min($0, span.upperBound) : nil }
+        var changes = LimitChanges(try await PastLimits(state, from: plant), in: span)
+        let postings = try await postings(in: &scope, past, state.names.fittings)
+        let orders = postings.prefix(Self.seriesMax).map { LineReader.Order($0, of: $1, changes.add($0), for: report) }
+        report.names = state.names.applying(orders.flatMap(\.entries))
+        let reader = LineReader(source: source, report: report)
+        report.series = try await reader.lines(orders)
+        report.highlights = try await reader.highlights(of: report.series)
+        report.isCut = postings.count > Self.seriesMax || report.series.contains(where: \.log.isCut)
+        try await addAlarms(to: &report, scope)
+        try await addEntries(to: &report, scope)
+        report.borrowings = state.borrowings(from: .whole).filter(scope.has)
+        report.settingChanges = past.edits.compactMap(scope.shown)
+        report.limitChanges = changes.rows(audit: try await source.audit(limit: Report.rowsMax), isWhole: scope.isWhole)
+        return report
+    }
+
+    private func postings(in scope: inout LogScope, _ past: PastNames, _ fittings: Fittings) async throws(StoreError)
+        -> [(Posting, DeviceRow)]
+    {
+        var (found, page) = ([(Posting, DeviceRow)](), [DeviceRow]())
+        repeat {
+            page = try await source.devices(after: page.last?.device, limit: Report.rowsMax)
+            for row in page where found.count <= Self.seriesMax && scope.admit(row.device) {
+                for series in row.metrics.map({ Series(device: row.device, metric: $0) }) {
+                    let all = try await Posting.all(of: series, past, fittings, first: source.firstReading)
+                    found += all.filter { scope.admit($0) }.map { ($0, row) }
+                }
+            }
+        } while page.count == Report.rowsMax && found.count <= Self.seriesMax
+        return found
+    }
+
+    private func addAlarms(to report: inout Report, _ scope: LogScope) async throws(StoreError) {
+        var query = AlarmQuery(from: report.span.lowerBound, to: report.span.upperBound, limit: Report.rowsMax)
+        (query.among, query.isForRecord) = (scope.isWhole ? nil : SeriesSelection(devices: scope.devices), true)
+        let alarms = scope.devices.isEmpty ? [] : try await source.alarms(query)
+        report.alarms = alarms.compactMap(scope.shown).sorted { $0.alert.episode.isBefore($1.alert.episode) }
+        report.isCut = report.isCut || alarms.count >= Report.rowsMax
+    }
+
+    private func addEntries(to report: inout Report, _ scope: LogScope) async throws(StoreError) {
+        var asked = JournalQuery(.note, .strike, .deletion, .work, .replacement, .import, in: report.span)
+        // A note on an alarm stands at the alarm's start.
+        asked.from = min(asked.from, report.alarms.first?.alert.episode.start ?? asked.from)
+        // The entries of other places must not use up the rows.
+        (asked.limit, asked.withWithdrawn) = (JournalEntry.countMax, true)
+        let listed = Set(report.alarms.map(\.id.address))
+        let entries = try await source.journal(asked).reversed().filter {
+            scope.has($0) || listed.contains($0.link ?? "")
+        }
+        // The spans that a source has noted give way to all other entries.
+        var excess = entries.count - Report.rowsMax
+        report.isCut = report.isCut || excess >= 0
+        report.entries = entries.filter {
+            guard excess > 0, $0.kind == .note, !$0.span.isEmpty else { return true }
+            excess -= 1
+            return false
+        }.suffix(Report.rowsMax)
+    }
+}
