@@ -11,7 +11,7 @@ const ALL_HOURS = "00:00-24:00";
 /** @type {Record<string, string>} */
 const FIELDS = {
   name: t("Name"), place: t("Place"), unit: t("Unit"), role: t("Role"), "role rule": t("Role"), valid: t("Valid range"), formula: t("Derived metric"),
-  rule: t("Rules"), device: t("Devices"), topic: t("Topics"),
+  "holds for": t("A value holds"), measures: t("It measures"), rule: t("Rules"), device: t("Devices"), topic: t("Topics"),
 };
 /** @type {Record<string, string>} */
 const KINDS = { person: t("Person"), key: t("Key"), receiver: t("Receiver"), broker: t("Broker"), link: "Modbus" };
@@ -32,7 +32,7 @@ function valueText(field, text) {
   if (field === "valid") return text.split(" to ").map((end) => (end.endsWith("inf") ? "…" : exact(Number(end)))).join(t(" to "));
   if (field !== "formula") return text;
   const [operation, scale, offset, ...operands] = text.split("\t");
-  const term = operands.join(` ${OPERATIONS[operation]} `);
+  const term = operation === "day_use" ? `${operands[0]}: ${t("use since midnight")}` : operands.join(` ${OPERATIONS[operation]} `);
   return Number(scale) === 1 && Number(offset) === 0 ? term : `(${term}) × ${exact(Number(scale))} + ${exact(Number(offset))}`;
 }
 

@@ -13,6 +13,8 @@ import { relearn } from "./requests.js";
 const DELETING_MILLISECONDS = 45000;
 
 const UNITS = ["°C", "°F", "%", "bar", "hPa", "l", "l/min", "m³", "m³/h", "kg", "V", "A", "kW", "kWh", "rpm", "mm/s", "ppm"];
+const HOLDINGS = [["", t("as learned")], ["change", t("until it changes")], ...["15m", "1h", "6h", "1d", "7d"].map((span) => [span, span])];
+const MEASURES = [["", t("as learned")], ["total", t("a meter's total")], ["interval", t("the use in each interval")], ["per_hour", t("use per hour, such as kW")]];
 const ROLES = [["watched", t("watched")], ["stored", t("only stored, with limits")], ["dropped", t("dropped, not stored")]];
 
 /**
@@ -82,10 +84,14 @@ export function metricForm(id, type) {
   const bounds = [input("valid-low", exact(valid.low ?? ""), { size: "6" }), input("valid-high", exact(valid.high ?? ""), { size: "6" })];
   const range = [field(t("Valid from"), bounds[0]), field(t("Valid up to"), bounds[1])];
   const hint = element("p.editor-hint", { text: t("A value outside the valid range counts as a sensor error, and raises an alarm only if it lasts. For an alarm level, add a limit.") });
+  const [holding, measure] = [names.setting(id, type, "holds_for"), names.setting(id, type, "measures")];
+  const holds = select("holds_for", holding, HOLDINGS.some(([text]) => text === holding) ? HOLDINGS : [...HOLDINGS, [holding, holding]]);
+  const measures = select("measures", measure, MEASURES);
+  const coursePatch = () => ({ ...(holds.value !== holding && { holds_for: holds.value || null }), ...(measures.value !== measure && { measures: measures.value || null }) });
   return {
     title: t`Name, unit and role of ${type}`,
-    fields: [field(t("Name"), name), field(t("Unit"), unit), suggestions(unit, UNITS), field(t("Role"), role), ...range, hint],
-    save: () => names.setMetric(id, type, { ...patchOf([name, unit]), ...(role.value !== before && { role: role.value }), ...validPatch(bounds) }),
+    fields: [field(t("Name"), name), field(t("Unit"), unit), suggestions(unit, UNITS), field(t("Role"), role), ...range, field(t("A value holds"), holds), field(t("It measures"), measures), hint],
+    save: () => names.setMetric(id, type, { ...patchOf([name, unit]), ...(role.value !== before && { role: role.value }), ...validPatch(bounds), ...coursePatch() }),
   };
 }
 

@@ -47,7 +47,7 @@ export function replaceForm(id, site, types, planned, saved) {
 
 /** @param {string} id @param {Formula} formula */
 export function formulaText(id, { operation, of, scale, offset }) {
-  const inner = of.map((type) => isolated(names.metric(id, type))).join(` ${SIGNS[operation]} `);
+  const inner = of.map((type) => isolated(names.metric(id, type))).join(` ${SIGNS[operation]} `) + (operation === "day_use" ? `: ${t("use since midnight")}` : "");
   const scaled = scale === 1 ? inner : `${of.length > 1 ? `(${inner})` : inner} × ${number(scale)}`;
   return offset === 0 ? scaled : `${scaled} ${offset < 0 ? "−" : "+"} ${number(Math.abs(offset))}`;
 }
@@ -65,7 +65,13 @@ export function formulaForm(id, types, own = "") {
   const old = names.formula(id, own) ?? { operation: "difference", of: sent.slice(0, 2).map(([type]) => type), scale: 1, offset: 0 };
   const name = input("type", own, { required: "", ...(own && { readonly: "" }) });
   const [first, second] = [select("first", old.of[0], sent), select("second", old.of[1] ?? "", [["", t("nothing")], ...sent])];
-  const operation = select("operation", old.operation, [["difference", t("minus")], ["sum", t("plus")], ["ratio", t("divided by")]]);
+  const operation = select("operation", old.operation, [["difference", t("minus")], ["sum", t("plus")], ["ratio", t("divided by")], ["day_use", t("use since midnight")]]);
+  const fitOperands = () => {
+    second.disabled = operation.value === "day_use";
+    if (second.disabled) second.value = "";
+  };
+  operation.addEventListener("change", fitOperands);
+  fitOperands();
   const [scale, offset] = [input("scale", exact(old.scale), { size: "6" }), input("offset", exact(old.offset), { size: "6" })];
   const unit = input("unit", names.unit(id, own), { size: "6", autocapitalize: "off" });
   const text = t("It is computed from the next readings on, and is then judged, limited and charted like any other metric.");
@@ -76,7 +82,7 @@ export function formulaForm(id, types, own = "") {
       // A sum of more than two comes from the API, and keeps its further operands.
       const of = second.value ? [first.value, second.value, ...(operation.value === "sum" ? old.of.slice(2) : [])] : [first.value];
       if (first.value === second.value) throw mistake(second, t("choose two different metrics"));
-      const formula = { operation: second.value ? operation.value : "sum", of, scale: numberIn(scale), offset: numberIn(offset) };
+      const formula = { operation: second.value || second.disabled ? operation.value : "sum", of, scale: numberIn(scale), offset: numberIn(offset) };
       await names.setMetric(id, name.value.trim(), { formula, unit: unit.value.trim() || null });
       tell(t`${isolated(name.value.trim())} appears with the device's next reading.`);
     },

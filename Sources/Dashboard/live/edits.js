@@ -32,7 +32,7 @@ export async function sendEdit(path, send) {
   const { lossText } = await import("../changes/words.js");
   const lines = [...new Set(await Promise.all(loses.slice(0, LOSSES_MAX).map(lossText)))];
   if (total > LOSSES_MAX) lines.push(t`And ${count(total - LOSSES_MAX)} more.`);
-  for (const id of borrows) lines.unshift(t`The sensor ${isolated(id)} no longer watches what it has measured so far, and those readings leave the log.`);
+  for (const id of borrows) lines.unshift(t`The sensor ${isolated(id)} no longer watches what it has measured so far.`);
   for (const id of keyless) lines.unshift(t`The key of the old sensor cannot send for ${isolated(id)}. An administrator must make a new key, or its readings are refused.`);
   if (isPartial) lines.push(t("Some devices could not be checked."));
   if (!(await confirmed(t("Alarms could be missed after this. Go on?"), lines.join("\n"), t("Go on")))) throw new Error(t("you have cancelled it"));

@@ -96,6 +96,11 @@ export class Names {
     return this.#metric(id, type)?.valid ?? {};
   }
 
+  /** @param {string} id @param {string} type @param {"holds_for" | "measures"} field */
+  setting(id, type, field) {
+    return this.#metric(id, type)?.[field] ?? "";
+  }
+
   /** @param {string} id @param {string} type @returns {Formula | undefined} */
   formula(id, type) {
     return this.#metric(id, type)?.formula;

@@ -12,7 +12,7 @@ import { PlaceSelect } from "../parts/place-select.js";
 import { palette } from "../parts/theme.js";
 import { tabs } from "../records/tabs.js";
 import { t } from "../words/language.js";
-import { counters, kindOf, sumUse } from "./sums.js";
+import { counters, kindOf, mediumOf, sumUse, unitOfUse } from "./sums.js";
 
 const DAY = 86400000;
 const DAYS = 31;
@@ -82,7 +82,7 @@ export class UsePage {
 
   /** @param {SeriesKey[]} kinds the chosen one first */
   #offer(kinds) {
-    this.#kind.replaceChildren(...kinds.map((one) => element("option", { value: kindOf(one), text: [names.metric(one.id, one.type), names.unit(one.id, one.type)].filter(Boolean).join(", ") })));
+    this.#kind.replaceChildren(...kinds.map((one) => element("option", { value: kindOf(one), text: [names.metric(one.id, one.type), mediumOf(one), unitOfUse(one)].filter(Boolean).join(", ") })));
   }
 
   get #unit() {
@@ -90,10 +90,10 @@ export class UsePage {
   }
 
   /** @param {Awaited<ReturnType<typeof sumUse>>} use @param {number} meters @param {number} devices */
-  #sentence({ periods, uncounted }, meters, devices) {
+  #sentence({ periods, uncounted, estimates }, meters, devices) {
     const total = t`In all ${withUnit(sum(periods.flatMap(([, uses]) => uses)), this.#unit)}, from ${counted(meters - uncounted.length, "meter")}.`;
     const named = uncounted.slice(0, NAMED_MAX).map(({ id }) => isolated(names.device(id))).join(", ") + (uncounted.length > NAMED_MAX ? " …" : "");
-    return [total, named && t`Left out, because they did not count in this time: ${named}.`, devices >= DEVICES_MAX && t("Some devices are missing. Choose a smaller place.")].filter(Boolean).join(" ");
+    return [total, estimates.size > 0 && t("≈ marks an estimate, where readings are missing or wrong."), named && t`Left out, because they did not count in this time: ${named}.`, devices >= DEVICES_MAX && t("Some devices are missing. Choose a smaller place.")].filter(Boolean).join(" ");
   }
 
   redraw() {
@@ -101,8 +101,8 @@ export class UsePage {
     this.#chart = null;
     this.#panel.hidden = !this.#use;
     if (!this.#use) return;
-    const { parts, periods } = this.#use;
-    const labels = periods.map(([start]) => (this.#every.value === "1d" ? dayOf : shortMonthOf)(start + NOON));
+    const { parts, periods, estimates } = this.#use;
+    const labels = periods.map(([start]) => (this.#every.value === "1d" ? dayOf : shortMonthOf)(start + NOON) + (estimates.has(start) ? " ≈" : ""));
     const head = element("tr", {}, ...[t("Period"), ...parts, t("Sum")].map((text) => element("th", { text, dir: "auto" })));
     const rows = periods.map(([, uses], place) => element("tr", {}, element("th", { scope: "row", text: labels[place] }), ...[...uses, sum(uses)].map((use) => element("td", { text: withUnit(use, this.#unit) }))));
     this.#table.replaceChildren(element("thead", {}, head), element("tbody", {}, ...rows.reverse()));

@@ -25,11 +25,39 @@ async function inTurns(items, ask) {
  */
 const periodsOf = (...asked) => summaries(...asked).catch((error) => (error.status === 404 ? [] : Promise.reject(error)));
 
+/** @param {SeriesKey} series */
+export function unitOfUse({ id, type }) {
+  const unit = names.unit(id, type);
+  if (!unit || names.setting(id, type, "measures") !== "per_hour") return unit;
+  return unit.endsWith("/h") ? unit.slice(0, -2) : unit + (unit.endsWith("W") ? "h" : "·h");
+}
+
+/** @param {SeriesKey} series */
+export const mediumOf = ({ id }) => names.labels(id).medium ?? "";
+
 /**
- * Only meters of one metric and unit can be added up.
+ * Only meters of one metric, unit and medium can be added up.
  * @param {SeriesKey} series
  */
-export const kindOf = ({ id, type }) => `${type}\t${names.unit(id, type)}`;
+export const kindOf = (series) => [series.type, unitOfUse(series), ...[mediumOf(series)].filter(Boolean)].join("\t");
+
+/**
+ * Returns for each meter the index of the nearest one that also counts its use, or -1.
+ * @param {SeriesKey[]} meters
+ */
+function mainMeters(meters) {
+  const indices = new Map(meters.map(({ id }, index) => [id, index]));
+  return meters.map(({ id }) => {
+    const chain = new Set([id]);
+    for (const one of chain) {
+      const main = names.labels(one).submeter_of;
+      // In a circle, no meter is the main one.
+      if (main && names.heir(main) === id) return -1;
+      if (main) chain.add(names.heir(main));
+    }
+    return indices.get([...chain].slice(1).find((one) => indices.has(one)) ?? "") ?? -1;
+  });
+}
 
 /** @param {SeriesKey[]} all @param {number} from @param {number} to @returns {Promise<SeriesKey[]>} one counter of each kind */
 export async function counters(all, from, to) {
@@ -57,13 +85,19 @@ export async function sumUse(meters, place, from, to, every) {
   const parts = all.length > PARTS_MAX ? [...all.slice(0, PARTS_MAX - 1), t("Others")] : all;
   /** @type {Map<number, number[]>} The use of each part, by the period's start. */
   const periods = new Map();
-  meters.forEach(({ id }, meter) => {
-    for (const { start, use } of found[meter]) {
+  /** @type {Set<number>} */
+  const estimates = new Set();
+  const columns = meters.map(({ id }) => Math.min(all.indexOf(partOf(id, place)), PARTS_MAX - 1));
+  mainMeters(meters).forEach((main, meter) => {
+    const covered = new Set(found[main]?.filter(({ use }) => use !== undefined).map(({ start }) => start));
+    for (const { start, use = 0, estimated } of found[meter]) {
       const uses = periods.get(Date.parse(start)) ?? parts.map(() => 0);
-      uses[Math.min(all.indexOf(partOf(id, place)), PARTS_MAX - 1)] += use ?? 0;
+      uses[columns[meter]] += use;
+      if (covered.has(start)) uses[columns[main]] -= use;
       periods.set(Date.parse(start), uses);
+      if (estimated) estimates.add(Date.parse(start));
     }
   });
   const uncounted = meters.filter((_, meter) => !found[meter].some(({ use }) => use !== undefined));
-  return { parts, periods: [...periods].sort(([one], [other]) => one - other), uncounted };
+  return { parts, periods: [...periods].sort(([one], [other]) => one - other), uncounted, estimates };
 }

@@ -112,6 +112,11 @@ extension Serial {
                 try await shift.see("In all 1442, from 2 meters.")
                 try await shift.see("Period Barn Dairy Sum", in: "thead")
             }
+            try plant.ask("PATCH", "/devices/meter-3", #"{"labels":{"medium":"heat"}}"#)
+            try await shift.see("from 1 meter.")
+            try plant.ask("PATCH", "/devices/meter-3", #"{"labels":{"medium":null}}"#)
+            try plant.ask("PATCH", "/devices/meter-1", #"{"labels":{"submeter_of":"meter-2"}}"#)
+            try await shift.see("In all 726, from 2 meters.")
         }
 
         private func strike(_ shift: Shift, _ plant: Plant) async throws {
@@ -180,6 +185,12 @@ extension Serial {
                 try await shift.choose(month as? String ?? "", in: "[name=month]")
                 let file = try await shift.browser.download { try await shift.click("a", saying: "Export CSV") }
                 #expect(file.text.contains("One reading was struck out: 850") && file.text.contains(Self.markup))
+            }
+            try await job(shift, "sign last month", in: "Monthly log") {
+                try await shift.click("button", saying: "Sign this month")
+                try await shift.glimpse("The log is signed", in: ".note") {
+                    try await shift.click("dialog button", saying: "Sign this month")
+                }
             }
         }
 

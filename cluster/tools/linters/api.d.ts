@@ -37,7 +37,7 @@ type Colleague = { name: string; role: string; places: string[]; state: "active"
 type DeviceKey = { name: string; devices: string[]; created: string };
 type ReceiverTest = { ok: boolean; status: number | null; answer: string; error: string | null };
 type DevicePatch = { name?: string | null; place?: string | null; labels?: Record<string, string | null> | null };
-type MetricPatch = { name?: string | null; unit?: string | null; role?: string; valid?: Partial<UsualRange> | null; formula?: Formula | null };
+type MetricPatch = { name?: string | null; unit?: string | null; role?: string; valid?: Partial<UsualRange> | null; formula?: Formula | null; holds_for?: string | null; measures?: string | null };
 type Formula = { operation: string; of: string[]; scale: number; offset: number };
 /** A word and the number that stands for it. */
 type State = { value: number; state: string };
@@ -49,7 +49,7 @@ interface NamedDevice {
   labels?: Record<string, string>;
   replaces?: string;
   replaced_by?: string;
-  metrics?: { type: string; name?: string; unit?: string; role?: string; valid?: Partial<UsualRange>; formula?: Formula; states?: State[] }[];
+  metrics?: { type: string; name?: string; unit?: string; role?: string; valid?: Partial<UsualRange>; formula?: Formula; holds_for?: string; measures?: string; states?: State[] }[];
 }
 
 interface SeriesNames {

@@ -4,7 +4,7 @@ type SeriesKey = { id: string; type: string };
 /** The ranges of time that a page offers. */
 type Reach = { presets: [string, number][]; longest: number };
 /** A period of `GET /history?every=`. */
-type Summary = { start: string; count: number; min: number; mean: number; max: number; use?: number };
+type Summary = { start: string; count: number; min: number; mean: number; max: number; use?: number; estimated?: boolean };
 
 interface ComparedLine {
   series: SeriesKey;

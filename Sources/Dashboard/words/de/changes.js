@@ -31,7 +31,7 @@ export const changes = {
   "{}: muted until {}.": "{}: stummgeschaltet bis {}.",
   "{}: muted without an end.": "{}: unbefristet stummgeschaltet.",
   "{} replaces {}.": "{} ersetzt {}.",
-  "The sensor {} no longer watches what it has measured so far, and those readings leave the log.": "Der Sensor {} überwacht nicht mehr, was er bisher gemessen hat, und diese Messwerte entfallen im Protokoll.",
+  "The sensor {} no longer watches what it has measured so far.": "Der Sensor {} überwacht nicht mehr, was er bisher gemessen hat.",
   "The key of the old sensor cannot send for {}. An administrator must make a new key, or its readings are refused.": "Der Schlüssel des alten Sensors gilt nicht für {}. Ein Administrator muss einen neuen Schlüssel anlegen, sonst werden die Messwerte abgelehnt.",
   "{} loses the limit “{}”.": "{} verliert den Grenzwert „{}“.",
   "No limit": "Kein Grenzwert",
