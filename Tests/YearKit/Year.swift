@@ -3,7 +3,7 @@ struct Year {
     struct Breach: Error, CustomStringConvertible {
         enum Law {
             case silence, wrongPhone, untoldLoss, falseLoss, gaps, refusal, disagreement, rights, entry
-            case falseRecovery, missingEnd
+            case falseRecovery, missingEnd, past, twoAnswers
         }
 
         let law: Law
@@ -13,7 +13,7 @@ struct Year {
     /// Shows that the checks had something to check.
     struct Tally {
         var (acts, refused, thawsRung, probesRung, toldAuthor, toldPhone) = (0, 0, 0, 0, 0, 0)
-        var (recoveries, otherEnds) = (0, 0)
+        var (recoveries, otherEnds, breachesLogged) = (0, 0, 0)
     }
 
     private let premises: any Premises
@@ -24,6 +24,7 @@ struct Year {
     private var mayAlarm = false
     private var thawsCount = 0
     private var thaws = Thaws()
+    private var diary = Diary()
     /// The truth since the phones were last checked.
     private var unsettled = [World()]
     private var tally: Tally
@@ -34,6 +35,7 @@ struct Year {
         defer {
             tally = year.tally
             tally.recoveries += year.thaws.recoveriesCount
+            tally.breachesLogged += year.diary.breachesCount
             tally.otherEnds += year.thaws.otherEndsCount
         }
         do { try await year.live(steps) } catch let breach as Breach { return breach }
@@ -97,17 +99,28 @@ struct Year {
         tally.acts += 1
         try await checkLosses(of: move, since: exchange(&world, with: move.world), told: loses)
         unsettled.append(world)
+        if case .delete(let id) = move.act { diary.forget(id) }
         guard move.isChecked else { return true }
         if let lived = premises as? any LivedPremises { try await liveOn(after: move, lived) }
         if premises.isVirtual || world.isStoreAway { try await thaw() }
         if premises.isVirtual { for mishap in [Mishap.probeFails, .probeDies] { try await suffer(mishap) } }
         try await checkNodes()
         guard !world.isStoreAway else { return true }
+        if let logged = premises as? any LoggedPremises { try await checkLogs(after: move, logged) }
         let (listed, unheard) = (try await premises.unheard() ?? [], world.unheard)
         try require(
             listed.intersection(world.sensors.map { $0.id }) == unheard, .gaps,
             "\(unheard.sorted()) reach nobody, and Starling lists \(listed.sorted())")
         return true
+    }
+
+    /// Reads the log of the plant and that of one place, each on another node.
+    private mutating func checkLogs(after move: Move, _ premises: any LoggedPremises) async throws {
+        diary.live(in: world, on: premises)
+        for (turn, place) in [nil, move.manner.number % world.settings.places.count].enumerated() {
+            let log = try await premises.log(of: place.map(world.settings.path), on: (move.manner.node + turn + 1) % 3)
+            if let breach = diary.check(log, of: place, world.settings) { try require(false, breach.law, breach.words) }
+        }
     }
 
     /// Checks what the act has done to the open alarms. Then a freezer may fail, or be mended.

@@ -13,7 +13,7 @@ class CorePremises: Premises {
 
     let isVirtual = true
     let flock = CoreFlock()
-    private var edits = CoreEdits()
+    private(set) var edits = CoreEdits()
     private(set) var reporting: Set<Sensor> = []
     private var states: [Sensor: [Metric]] = [:]
     private(set) var retired: Set<String> = []

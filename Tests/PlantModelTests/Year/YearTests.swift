@@ -10,17 +10,40 @@ import Testing
 
     @Test func whatWasWatchedStaysWatched() async throws {
         let seeds = Depth.seeds(quick: 4, deep: 300)
+        #expect(try await live(seeds) { CorePremises() }.thawsRung >= seeds.count * Self.stepsCount / 2)
+    }
+
+    @Test func thePastStaysAndHasOneAnswer() async throws {
+        let seeds = Depth.seeds(quick: 2, deep: 300)
+        #expect(try await live(seeds) { LoggingPremises() }.breachesLogged >= seeds.count * Self.stepsCount / 2)
+    }
+
+    /// A room goes to another shop; a limit names an awaited sensor; a limit is set again for a reused one.
+    @Test(arguments: [
+        [Step(.setPhone), Step(.movePlace, 591, 531, 540)],
+        [Step(.enterReplacement, 467, 792, 573), Step(.setLimit, 233, 578, 20)],
+        [
+            Step(.openShop, 281, 322, 113), Step(.setLimit, 328, 352, 64), Step(.fitSpare, 428, 88, 282),
+            Step(.fitSpare, 183, 740, 763), Step(.setLimit, 40, 803, 99),
+        ],
+    ])
+    func theLogKeepsTheLimitsOfItsTime(_ steps: [Step]) async throws {
+        var tally = Year.Tally()
+        #expect(try await Year.live(steps, on: LoggingPremises(), tally: &tally)?.description == nil)
+    }
+
+    private func live(_ seeds: some Collection<UInt64>, on premises: () -> any Premises) async throws -> Year.Tally {
         var (tally, failed) = (Year.Tally(), [UInt64]())
         for seed in seeds {
             let steps = Step.schedule(seed: seed, count: Self.stepsCount)
-            guard let breach = try await Year.live(steps, on: CorePremises(), tally: &tally) else { continue }
+            guard let breach = try await Year.live(steps, on: premises(), tally: &tally) else { continue }
             failed.append(seed)
             guard failed.count <= Self.shrunkMax else { continue }
-            let least = try await Year.shrink(steps, breach) { CorePremises() }
+            let least = try await Year.shrink(steps, breach, on: premises)
             Issue.record("seed \(seed): \(least.breach)\n\(least.steps)")
         }
         print("A year of a plant: \(failed.count) of the seeds \(seeds) failed \(failed). \(tally)")
-        #expect(tally.thawsRung >= seeds.count * Self.stepsCount / 2)
+        return tally
     }
 
     private static let mended: [String: [Step]] = [

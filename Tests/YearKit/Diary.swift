@@ -1,0 +1,97 @@
+/// Premises that keep readings, and write logs of them. Times are in seconds.
+protocol LoggedPremises: Premises {
+    /// Lets time pass, in a part of which these sensors have this temperature, and the bystander counts so much.
+    /// - Returns: That part.
+    func liveThrough(_ celsius: Double, at sensors: [Sensor], use: Double) -> Range<Int64>
+
+    /// The log of all days so far.
+    func log(of place: String?, on node: Int) async throws -> LogText
+}
+
+struct LogText {
+    struct Excursion: Hashable {
+        let sensor: String
+        let place: String
+        let span: Range<Int64>
+        let worst: Double
+    }
+
+    var excursions: Set<Excursion> = []
+    /// The sum of all days and series.
+    var secondsBeyond: Int64 = 0
+    var limitsChangedAt: [Int64] = []
+    /// The bystander's use on each day: by the log, and by a summary of that day alone.
+    var uses: [(day: Range<Int64>, logged: Double, summed: Double)] = []
+}
+
+/// What has truly happened in the freezers. No later act may change what a log says of it (laws 2 and 4).
+struct Diary {
+    private struct Entry {
+        let sensor: Sensor
+        let place: Int
+        let shop: Int?
+        let span: Range<Int64>
+        let celsius: Double
+        let isBreach: Bool
+        /// A freezer's first limits also cover its earlier readings, and so does the explanation of its metric.
+        let isUnguarded: Bool
+        let isUnderstood: Bool
+    }
+
+    private var entries: [Entry] = []
+    private var uses: [(time: Int64, amount: Double)] = []
+    /// Shows that the checks had something to check.
+    private(set) var breachesCount = 0
+
+    mutating func forget(_ sensor: String) { entries.removeAll { $0.sensor.id == sensor } }
+
+    mutating func live(in world: World, on premises: any LoggedPremises) {
+        let (celsius, use) = ([-5.0, -12, -35][uses.count % 3], Double(1 + uses.count % 4))
+        let span = premises.liveThrough(celsius, at: world.sensors, use: use)
+        let (breaking, guarded) = (
+            world.sensors(breaking: .reaches(celsius: celsius)), world.sensors(breaking: .probeDies)
+        )
+        uses.append((span.lowerBound, use))
+        breachesCount += breaking.count
+        for freezer in world.freezers.values {
+            guard case let id = freezer.sensor.id, let place = world.settings.homes[id] else { continue }
+            entries.append(
+                Entry(
+                    sensor: freezer.sensor, place: place, shop: world.settings.places[place]?.parent, span: span,
+                    celsius: celsius, isBreach: breaking.contains(id),
+                    isUnguarded: !guarded.contains(id), isUnderstood: freezer.isUnderstood))
+        }
+    }
+
+    /// - Parameter place: nil for the whole plant.
+    /// - Returns: The first thing that is wrong in its log.
+    func check(_ log: LogText, of place: Int?, _ settings: Settings) -> (law: Year.Breach.Law, words: String)? {
+        var rest = log.excursions
+        for entry in entries where [nil, entry.place, entry.shop].contains(place) {
+            let own = LogText.Excursion(
+                sensor: entry.sensor.id, place: settings.path(entry.place), span: entry.span,
+                worst: entry.sensor.value(entry.celsius))
+            let isExplained = entry.isUnguarded && log.limitsChangedAt.contains { $0 > entry.span.lowerBound }
+            guard entry.isBreach || isExplained || !entry.isUnderstood else { continue }
+            if rest.remove(own) == nil, entry.isBreach {
+                return (
+                    .past,
+                    "the log lacks \(own), and has \(rest.filter { $0.sensor == own.sensor && $0.span.overlaps(own.span) })"
+                )
+            }
+        }
+        if let made = rest.min(by: { $0.span.lowerBound < $1.span.lowerBound }) {
+            return (.past, "the log makes up \(made)")
+        }
+        if log.secondsBeyond != log.excursions.reduce(0, { $0 + Int64($1.span.count) }) {
+            return (.twoAnswers, "the days have \(log.secondsBeyond) s beyond a limit, unlike the excursions")
+        }
+        for (day, logged, summed) in log.uses {
+            let used = uses.filter { day.contains($0.time) }.reduce(0) { $0 + $1.amount }
+            if logged != used || summed != used {
+                return (.twoAnswers, "\(used) was used, not \(logged) and \(summed)")
+            }
+        }
+        return place == nil && log.uses.isEmpty ? (.past, "the log lacks the meter") : nil
+    }
+}
