@@ -184,19 +184,6 @@ struct DerivedTests {
         #expect(bench.queue.takeLate() == LateRows())
     }
 
-    @Test(arguments: [0, 10_000, -10_000] as [Int64]) func oneThatSeemedASetPointHasItsRowsReplaced(offset: Int64)
-        throws
-    {
-        var bench = try Bench()
-        let seconds: [Int64] = [120, 180, 240, 300, 360, 420, 430]
-        for name in ["a", "b"] { send(name, [60], to: &bench) }
-        send("a", seconds, to: &bench)
-        send("b", seconds, offset: offset, to: &bench)
-        #expect(Set(sums(in: bench)).isSuperset(of: seconds.map { 2 * $0 }))
-        let outdated = bench.queue.takeLate().outdated[Self.series("sum")]
-        #expect(outdated == Instant(microseconds: 120_000_000 + offset)...Instant(microseconds: 430_000_000))
-    }
-
     @Test func theStoreJoinsWhatTheOwnerCannotKeep() throws {
         var bench = try Bench()
         for name in ["a", "b"] { send(name, 1...1_030, to: &bench) }

@@ -31,4 +31,18 @@ struct HoldingTests {
         // The second row may still wait for its other operand.
         #expect(Set(sums) == [25] && (598...599).contains(sums.count))
     }
+
+    @Test(arguments: [0, 10_000, -10_000] as [Int64]) func anOperandThatSeemedASetPointHasItsRowsReplaced(offset: Int64)
+        throws
+    {
+        let derived = DerivedTests()
+        var bench = try DerivedTests.Bench()
+        let seconds: [Int64] = [120, 180, 240, 300, 360, 420, 430]
+        for name in ["a", "b"] { derived.send(name, [60], to: &bench) }
+        derived.send("a", seconds, to: &bench)
+        derived.send("b", seconds, offset: offset, to: &bench)
+        #expect(Set(derived.sums(in: bench)).isSuperset(of: seconds.map { 2 * $0 }))
+        let outdated = bench.queue.takeLate().outdated[DerivedTests.series("sum")]
+        #expect(outdated == Instant(microseconds: 120_000_000 + offset)...Instant(microseconds: 430_000_000))
+    }
 }
