@@ -122,6 +122,7 @@ package struct AlertCore: Hashable, Sendable {
     ///   - time: wall-clock time, for stored timestamps.
     package mutating func handle(_ event: Event, now: Moment, at time: Instant) -> [Effect] {
         var step = Step(moment: now, time: time)
+        book.context.leap.note(step)
         if exchange(&hasLostPlace, with: false) { pollBeforeReview(step) }
         if !event.isAnswer { messenger.outbox.discardRankings() }
         if !swings.isEmpty {

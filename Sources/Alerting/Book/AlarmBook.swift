@@ -89,7 +89,7 @@ struct AlarmBook: Hashable, Sendable {
         entry.checkEnd(at: step.moment, among: lines[line])
         let new = entry.episode
         if new.start < old.start { lines.moveHeld(in: line, from: old.start, to: new.start) }
-        rate(&entry, &step)
+        rate(&entry, isNews: context.pauses.haveLost(entry), &step)
         let isGraver = new.score > old.score || entry.alert.priority > priority
         if isGraver || new.start < old.start || entry.isOver || new.limitSince != old.limitSince { step.store(entry) }
         guard entry.isOver else { return }
@@ -228,7 +228,7 @@ struct AlarmBook: Hashable, Sendable {
         let hasRisen = entry.alert.priority > old
         incidents.follow(entry)
         if case .member(let id) = entry.fate, hasRisen { incidents.raise(id, to: entry.alert.priority, context, &step) }
-        let isAdmitted = admit(&entry, isNews: isNews && entry.isPart, &step)
+        let isAdmitted = admit(&entry, isNews: isNews && (entry.isPart || context.pauses.haveLost(entry)), &step)
         follow(entry, isNews: isNews || isAdmitted || hasRisen, hasRisen: hasRisen, &step)
     }
 

@@ -10,6 +10,7 @@ struct AlarmContext: Hashable, Sendable {
     var knownLimits: LimitIndex?
     var activeDevices = 0
     var sendingSince = Instant.distantPast
+    var leap = ClockLeap()
     /// The troubles that may explain silences.
     var causes: [Alert] = []
     private(set) var pauses = Pauses()

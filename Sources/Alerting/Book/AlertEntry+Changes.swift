@@ -12,6 +12,7 @@ extension AlertEntry {
         if isOne(with: new) { return true }
         if isFar(from: new.episode, seenThrough: new.seenThrough) { return false }
         if let end = episode.end, new.episode.start >= end {
+            let end = context.leap.carried(end, to: new.episode.start)
             return !episode.isOnOtherSide(of: new.episode) && new.episode.begins(within: limits.sameWithin, after: end)
                 && !new.episode.isMuchWorse(than: knownScore ?? episode.score, by: limits.worseBy)
                 && (!episode.isOtherFault(than: new.episode) || breaksMilderLimit(new.episode, context))
@@ -39,6 +40,7 @@ extension AlertEntry {
     /// Whether this fault began before an ended alarm and lasts by its owner's word, as after the clock went back.
     func runsAcross(_ other: AlertEntry) -> Bool {
         other.isOver && !isOver && standing != nil && alert.through < other.episode.start
+            && !episode.isOnOtherSide(of: other.episode)
     }
 
     /// Adds a recurrence to this alarm, unless it is already included.
@@ -134,7 +136,8 @@ extension AlertEntry {
         let isWorse = new.isWatchedFault && new.isWorse(than: (present ?? old.episode).value, times: 1)
         // After a clock went back, a new worst reading seems to be older than the alarm's return.
         let since = max(old.through, old.news?.start ?? .distantPast)
-        let isPresent = new.peak >= since || (new.end == nil && new.score > old.episode.score)
+        let isBehind = new.peak <= step.time && since.microseconds(since: step.time) > Alert.aheadMax
+        let isPresent = new.peak >= since || (new.end == nil && (isBehind || new.score > old.episode.score))
         if isPresent, isWorse || present.map({ new.score > $0.score }) ?? (isRestored && old.episode.peak < old.through)
         {
             present = new
@@ -200,7 +203,7 @@ extension AlertEntry {
             let isRest = next.end != nil && next.model == episode.model && !next.isOnOtherSide(of: episode)
             end = isRest && !isProven ? max(old, next.start.advanced(byMicroseconds: 1)) : old
         }
-        guard end <= old || (!isProven && (fault.isWatchedFault || fault.start < fault.lastsThrough)) else {
+        guard end <= old || (!isProven && (fault.isWatchedFault || fault.spansUpload)) else {
             return false
         }
         let since = fault.model == episode.model ? fault.limitSince : episode.limitSince
@@ -271,7 +274,6 @@ extension AlertEntry {
         joined.take(new, step)
         return !joined.isOver || new.isOver || (new.standing == nil && isSame(new.episode))
     }
-
 }
 
 extension AlertEntry.Fate {

@@ -113,11 +113,11 @@ struct AlertEntry: Hashable, Sendable {
     func isClosing(at time: Instant) -> Bool { episode.end.map { $0 <= time } == true && !alert.isEndSure(at: time) }
 
     /// The microseconds until the end may be told. One that is dated ahead counts from when the sender heard of it.
-    func rest(ofOffDelay delay: Int64, _ step: Step) -> Int64 {
+    func rest(ofOffDelay delay: Int64, _ leap: ClockLeap, _ step: Step) -> Int64 {
         guard settlesAt <= step.moment else { return settlesAt.microseconds(since: step.moment) }
-        guard !alert.hasBeenOver(for: delay, at: step.time) else { return 0 }
-        return delay
-            - max(step.time.microseconds(since: episode.end ?? step.time), step.moment.microseconds(since: touched))
+        let end = episode.end.map { leap.carried($0, to: step.time) }
+        guard !alert.hasBeenOver(for: delay, at: step.time) || end != episode.end else { return 0 }
+        return delay - max(step.time.microseconds(since: end ?? step.time), step.moment.microseconds(since: touched))
     }
 
     /// The time at which to end the alarm, which must be later than its last start.

@@ -145,7 +145,7 @@ enum FaultRecords {
     static func extendAlarm(backTo fault: AnomalyEpisode, _ book: inout AlarmBook, _ step: inout Step) {
         let line = AlertLine(fault)
         let met = book.lines[line].enumerated().filter { $1.isSame(fault) }
-        let isWhole = !fault.isWatchedFault && (fault.provenEnd != nil || fault.start < fault.lastsThrough)
+        let isWhole = !fault.isWatchedFault && (fault.provenEnd != nil || fault.spansUpload)
         guard fault.kind == .anomaly, isWhole || fault.end ?? .distantFuture <= step.time,
             case (let index, var first)? = met.min(by: { $0.element.episode.isBefore($1.element.episode) }),
             first.fate.written != nil || (first.incident != nil && first.isOver),

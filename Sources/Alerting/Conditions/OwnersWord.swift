@@ -32,6 +32,12 @@ struct OwnersWord {
         if episode.kind == .anomaly, entry.standing?.start ?? end > end || (end <= breach && breach <= step.time) {
             return true
         }
+        // An owner that has only its saved state may not have found the fault's reading yet.
+        if episode.kind == .anomaly, context.leap.hasSkipped(end, after: entry.alert.through),
+            conditions.all[episode.series]?.row.isSignOfLife != true
+        {
+            return true
+        }
         guard let condition = conditions.all[episode.series] else {
             return !conditions.isWhole
                 && step.moment.microseconds(since: max(entry.confirmed, informed)) < limits.goneAfter

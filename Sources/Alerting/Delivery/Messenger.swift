@@ -115,7 +115,7 @@ struct Messenger: Hashable, Sendable {
         let waits = newest[line.series].map { entry.isBelied(by: $0.row, heard: $0.at, book.context, step) } == true
         for (target, delay) in tellStarts(plan, of: entry.written(.told), book, &step) {
             let mayReturn = waits || (mayGoOn && (delay > 0 || line.kind == .silence))
-            let left = entry.rest(ofOffDelay: delay, step)
+            let left = entry.rest(ofOffDelay: delay, book.context.leap, step)
             if isReplaced || (left <= 0 && !mayReturn) {
                 tellEnd(of: entry.written(.told), to: target, book, &step)
             } else if entry.isOver {

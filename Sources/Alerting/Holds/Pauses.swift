@@ -54,6 +54,13 @@ package struct Pauses: Hashable, Sendable {
             && pause(around: entry.written(.muted), through: end) == nil
     }
 
+    /// Whether nobody can tell if a fault has outlasted the pause that held it under an earlier sender. A clock that went
+    /// back hides the mutes that are over.
+    func haveLost(_ entry: AlertEntry) -> Bool {
+        entry.fate == .muted && entry.isRestored && entry.isOver && entry.episode.isBreach
+            && all(of: entry.episode).isEmpty
+    }
+
     /// Whether an owner's record lies in a pause, and its value was beyond a limit before that.
     func interrupt(_ fault: AnomalyEpisode) -> Bool {
         guard let since = fault.otherSince ?? fault.limitSince, since < fault.start else { return false }

@@ -16,7 +16,7 @@ struct Turn: Hashable, Comparable, Sendable {
 /// The delivery state of one target.
 struct Lane: Hashable, Sendable {
     /// The requests that await an answer. A lost count would block the receiver for good, so each has its key.
-    var inFlight: Set<AlertDelivery.Key> = []
+    var requests: Set<AlertDelivery.Key> = []
     /// The messages that were due when the outbox was last ranked, the next one last. Answers use the ranking up, and any
     /// other event or new message discards it.
     var turns: [Turn] = []
@@ -94,11 +94,11 @@ struct Lane: Hashable, Sendable {
     func isOpen(at now: Moment) -> Bool { now >= pausedUntil && !isRepeating }
 
     func hasRoom(for target: AlertTarget, _ limits: AlertLimits) -> Bool {
-        inFlight.count < (isWell && target.spacing == 0 ? limits.postsMax : 1)
+        requests.count < (isWell && target.spacing == 0 ? limits.postsMax : 1)
     }
 
     /// A repetition waits for an idle lane, because it must not overtake an end.
-    func isRepetitionDue(at now: Moment) -> Bool { isOpen(at: now) && now >= repeatAt && inFlight.isEmpty }
+    func isRepetitionDue(at now: Moment) -> Bool { isOpen(at: now) && now >= repeatAt && requests.isEmpty }
 }
 
 extension AlertDelivery.Key {

@@ -176,7 +176,7 @@ struct Outbox: Hashable, Sendable {
                 .compactMap { [self, step] in turn(of: $0, at: step.moment) }.sorted(by: >)
         }
         while lane.hasRoom(for: target, limits), let key = lane.turns.popLast()?.key, let outgoing = pending[key] {
-            guard !lane.inFlight.contains(key) else { continue }
+            guard !lane.requests.contains(key) else { continue }
             if isRemoved, outgoing.receipt == nil, !key.event.isEnd || conversations[key]?.needs(end: key) != true {
                 withdraw(outgoing.delivery, step)
                 continue
@@ -189,7 +189,7 @@ struct Outbox: Hashable, Sendable {
             }
             for one in [outgoing.delivery] + others { pending[one.key]?.isInFlight = true }
             pending[key]?.others = others.map(\.key)
-            lane.inFlight.insert(key)
+            lane.requests.insert(key)
             step.effects.append(.post(outgoing.request(with: others, limits, at: step.moment)))
         }
     }
@@ -230,7 +230,7 @@ struct Outbox: Hashable, Sendable {
             lanes[key.target]?.isRepeating = false
             return pause(key.target, after: answer, step)
         }
-        lanes[key.target]?.inFlight.remove(key)
+        lanes[key.target]?.requests.remove(key)
         guard let first = pending[key], first.isInFlight else { return }
         pause(key.target, after: answer, step)
         var lane = lanes.removeValue(forKey: key.target) ?? Lane()

@@ -61,7 +61,7 @@ package struct EpisodePages {
     private func dated(_ episodes: [AnomalyEpisode]) -> [AnomalyEpisode] {
         let recorded = EpisodesBySeries(records.filter { $0.limitSince != nil })
         lazy var shown = EpisodesBySeries(breaches.values.joined().map(\.episode))
-        let uploaded = EpisodesBySeries(records.filter { $0.start < $0.lastsThrough })
+        let uploaded = EpisodesBySeries(records.filter(\.spansUpload))
         return episodes.map { episode in
             guard episode.isWatchedFault else {
                 // The verdicts show only the live part of a fault that began in an upload.

@@ -72,6 +72,9 @@ package struct AnomalyEpisode: Hashable, Sendable {
     /// In an owner's record, the time after which a reading can end it. That of an upload's lasting fault has its `peak` at the last reading.
     package var lastsThrough: Instant { kind == .anomaly && limitSince == nil ? max(start, peak) : start }
 
+    /// Whether it is the record of an upload's fault that has lasted for several readings.
+    package var spansUpload: Bool { start < lastsThrough }
+
     /// The order of episodes in every list.
     package func isBefore(_ other: AnomalyEpisode) -> Bool { (start, id) < (other.start, other.id) }
 }

@@ -45,6 +45,16 @@ import Testing
     @Test(arguments: [1_351_030, 1_351_718, 1_351_445])
     func noReceiverWaitsForGood(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
 
+    /// The clock leaps a day during an off-delay, or over an old reading that seems to end a fault.
+    @Test(arguments: [1_456_250, 1_457_875])
+    func aLeapOfTheClockIsNoRecovery(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
+
+    /// An upload's high fault lies within an alarm of the other side; a value worsens while the clock is behind.
+    @Test(arguments: [1_492_150, 1_492_222])
+    func theWorstOfAFaultIsTold(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
+
+    @Test func aFaultThatOutlastsItsMuteWithoutASenderIsTold() { expectNoFinding(in: OracleWorld(seed: 1_520_352)) }
+
     @Test func aSecondSenderEndsOnlyTheOccurrenceThatItKnows() { expectNoFinding(in: OracleWorld(seed: 1_402_213)) }
 
     /// Most have a stepped clock and a crash, after which only an owner or a log knows the order of the readings.
