@@ -30,7 +30,7 @@ package final class AdmissionGate: ReadingGate, @unchecked Sendable {
     private let book: SeriesBook
     /// The names as they were when the body arrived.
     let names: NameCatalogue
-    private let caller: Caller
+    let caller: Caller
     private var newCount = 0
     /// Caches which devices the key allows, so that patterns are not matched again for each message.
     private var allowed: [DeviceID: Bool] = [:]

@@ -7,7 +7,7 @@ package import Telemetry
 /// The one door of a node: every protocol parses its input through a `gate`, and hands the result to `deliver`.
 ///
 /// The sink applies roles and rates, offers the readings to the log, and lists every value that is not stored. As a
-/// service it writes what senders say about their series (docs/develop/decisions/0045).
+/// service it writes what senders say about their series (docs/develop/decisions/0045), and who has sent readings of the past.
 package final class Sink: Service, CustomStringConvertible {
     /// Parsed readings on their way into the log.
     package struct Delivery: Sendable {
@@ -42,6 +42,7 @@ package final class Sink: Service, CustomStringConvertible {
 
     package let admission: AdmissionControl
     package let namesakes = NamesakeWatch()
+    package let imports = ImportScribe()
     let node: any NodeService
     let book: SeriesBook
     private let reporting = Atomic(0)
@@ -55,7 +56,12 @@ package final class Sink: Service, CustomStringConvertible {
     }
 
     package func run() async throws {
-        await cancelWhenGracefulShutdown { await self.book.keep(in: self.node) }
+        await cancelWhenGracefulShutdown {
+            async let writing: Void = self.imports.keep(in: self.node.records)
+            await self.book.keep(in: self.node)
+            await writing
+        }
+        try? await imports.write(to: node.records)
     }
 
     /// Writes the names, units and states that wait for the store.
@@ -119,6 +125,7 @@ package final class Sink: Service, CustomStringConvertible {
             execute {
                 if let refusal { return done(.refused(refusal, rest: delivery)) }
                 delivery.gate.admit(part.series)
+                self.imports.note(part, by: delivery.gate.caller.name)
                 var rest = delivery
                 rest.done = end
                 self.resume(rest, execute: execute, done: done)

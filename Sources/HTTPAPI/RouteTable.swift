@@ -42,6 +42,7 @@ enum RouteTable {
         Row("/history", .on(.get, .read, Handlers.getHistory), .on(.delete, .admin, Handlers.deleteHistory)),
         Row("/history/remove", .on(.post, .admin, Handlers.postRemove)),
         Row("/history/durations", .on(.get, .read, Handlers.getDurations)),
+        Row("/history/gaps", .on(.get, .read, Handlers.getGaps)),
         Row("/stream", .on(.get, .read, Handlers.getStream)),
         Row("/usual", .on(.get, .read, Handlers.getUsual)),
         Row("/anomalies", .on(.get, .read, Handlers.getAnomalies)),

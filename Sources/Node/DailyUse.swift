@@ -45,7 +45,7 @@ struct DailyUse {
             last ?? midnight(now.advanced(byMicroseconds: -CalendarUnit.day.length)),
             now.advanced(byMicroseconds: -Self.reachMax))
         // Only a total has its late readings in it already.
-        let isTotal = node.names[series.device].text(.measures(meter.metric)).flatMap(Measure.init) ?? .total == .total
+        let isTotal = node.names[series.device].measure(of: meter.metric) ?? .total == .total
         guard let newest = try await page(meter, from, Self.pageMax).last(where: { $0.time <= now })?.time,
             newest != last || !isTotal
         else { return [] }
@@ -60,11 +60,8 @@ struct DailyUse {
     }
 
     private func page(_ series: Series, _ from: Instant, _ limit: Int) async throws(StoreError) -> [HistoryPoint] {
-        do {
-            return try await node.archive.history(of: series, from: from, to: .distantFuture, after: nil, limit: limit)
-        } catch {
-            guard error.code == .unknownSeries else { throw error }
-            return []
+        try await ReadingSearch.known { () async throws(StoreError) in
+            try await node.archive.history(of: series, from: from, to: .distantFuture, after: nil, limit: limit)
         }
     }
 }

@@ -70,13 +70,8 @@ struct LateJoin: Sendable {
         ])
     }
 
-    /// A series that the store never saw has no readings.
     func page(of series: Series, from: Instant, limit: Int) async throws -> [HistoryPoint] {
-        do { return try await read(series, from, limit) } catch let error as StoreError
-            where error.code == .unknownSeries
-        {
-            return []
-        }
+        try await ReadingSearch.known { try await read(series, from, limit) }
     }
 
     /// - Returns: false if the store takes too long to catch up with this moment.

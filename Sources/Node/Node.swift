@@ -149,7 +149,7 @@ package final class Node: Service, SourceNode {
         pruningRole = PruningRole(
             settings: settings, standing: standing, scheduling: scheduling, schedulers: drivers.schedulers,
             store: store, ingest: ingest, scoring: scoring, peers: peers, flockStatus: flockStatus, models: modelDesk,
-            logger: logger)
+            plantKeeper: plantKeeper, archive: archive, logger: logger)
         fleet = DeviceDesk(
             store: store, eraser: eraser, scoring: scoring, peers: peers, plantKeeper: plantKeeper, readings: readings,
             reception: reception, pruned: pruningRole)
@@ -206,6 +206,7 @@ package final class Node: Service, SourceNode {
         let protection = ProtectionWatch(
             standing: standing, store: store, desk: desk, plantKeeper: plantKeeper, audience: drivers.audience,
             scoring: scoring, peers: peers, readings: readings)
+        let views = ViewKeeper(standing: standing, store: store, plantKeeper: plantKeeper, archive: archive)
         let use = DailyUse(node: self, standing: standing)
         group.addTask { await lifecycle.run() }
         group.addTask { await chores.run() }
@@ -225,6 +226,7 @@ package final class Node: Service, SourceNode {
         // A process that only drains a log has no troubles to tell.
         guard settings.listens else { return }
         group.addTask { await self.caretaker.run() }
+        group.addTask { await views.run() }
         group.addTask { await protection.run(on: drivers.board) }
         group.addTask {
             await self.heartbeat?.run(standing, board: drivers.board, readings: self.readings, errands: drivers.errands)

@@ -99,7 +99,7 @@ extension JournalEntry {
     fileprivate var mark: String { "entry \(id) \(withdrawal != nil)" }
 }
 
-extension AuditRow {
+extension LimitChanges.Row {
     fileprivate var mark: String { "limit \(time.microseconds)" }
 }
 

@@ -66,7 +66,7 @@ struct LineReader: Sendable {
             let (series, span) = (order.series, order.span)
             let usual = try await source.usual(of: series, at: report.made)
             var terms = order.terms
-            let measure = usual.measure(of: series.metric, in: order.names)
+            let measure = usual.measure(set: order.names.measure(of: series.metric))
             terms.errorCodes = usual.errorCodes(of: measure)
             let meter = Meter(measure, in: span, by: .day, on: report.clock)
             let own = days.map { $0.clamped(to: span) }.filter { !$0.isEmpty }

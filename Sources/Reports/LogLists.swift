@@ -9,7 +9,7 @@ struct LogLists {
     private let notes: [String?: [JournalEntry]]
 
     /// The parts of an import that follow each other within so many microseconds are one line.
-    private static let importPause = CalendarUnit.hour.length
+    private static let importPause = 2 * CalendarUnit.hour.length
 
     init(_ report: Report, in language: Language) {
         (self.report, say) = (report, language)
@@ -56,6 +56,7 @@ struct LogLists {
             switch entry.kind {
             case .strike where entry.metric == nil:
                 say("Sparkplug messages may have been lost or late, so these values may have been outdated")
+            case .deletion where entry.remark.note == DeletionLines.reason: say("It had long been silent")
             case .note where !entry.span.isEmpty, .strike:
                 zip(spanNotes(.english), spanNotes(say)).first { $0.0 == entry.remark.note }?.1 ?? entry.remark.note
             default: entry.remark.note
@@ -120,21 +121,41 @@ struct LogLists {
                 say("The sensor \($0.device.text) was fitted elsewhere"), signed($0.remark),
             ]
         }
-        rows += report.limitChanges.map {
-            [clock.minute(of: $0.time), name(of: $0.device, nil), say("A limit was set or removed"), $0.reason]
-        }
+        rows += report.limitChanges.map(row)
         return list(say("Corrections"), [say("Time"), say("Series"), say("What"), say("Who and why")], rows + settings)
     }
 
     private var imports: [JournalEntry] {
-        report.entries.filter { $0.kind == .import }.sorted { $0.remark.at < $1.remark.at }.reduce(into: []) {
-            all, one in
-            guard let last = all.last, last.remark.by == one.remark.by,
-                one.remark.at.microseconds(since: last.remark.at) <= Self.importPause
-            else { return all.append(one) }
-            all[all.count - 1].span =
-                min(last.span.lowerBound, one.span.lowerBound)..<max(last.span.upperBound, one.span.upperBound)
+        var (all, open) = ([JournalEntry](), [String: (index: Int, at: Instant)]())
+        for one in report.entries.filter({ $0.kind == .import }).sorted(by: { $0.remark.at < $1.remark.at }) {
+            if let (index, last) = open[one.remark.by], one.remark.at.microseconds(since: last) <= Self.importPause {
+                all[index].span = all[index].span.joined(with: one.span)
+                open[one.remark.by] = (index, one.remark.at)
+            } else {
+                open[one.remark.by] = (all.count, one.remark.at)
+                all.append(one)
+            }
         }
+        return all
+    }
+
+    private func row(of change: LimitChanges.Row) -> [String] {
+        guard let edit = change.edit else {
+            return [
+                clock.minute(of: change.time), name(of: change.device, nil), say("A limit was set or removed"),
+                change.reason,
+            ]
+        }
+        let values = [edit.old, edit.new].map { limit in
+            limit.map {
+                text(of: $0) + ($0.patience > 0 ? say(" for \(SpanText(microseconds: $0.patience))") : "")
+                    + " (\([$0.metric.text, $0.device?.text, $0.place].compactMap(\.self).joined(separator: ", ")))"
+            } ?? "–"
+        }
+        return [
+            clock.minute(of: edit.since), "", "\(say("Limit \(edit.id)")): \(values[0]) → \(values[1])",
+            signed(edit.remark),
+        ]
     }
 
     private func deed(of entry: JournalEntry) -> String? {
@@ -147,7 +168,9 @@ struct LogLists {
         case (.strike, nil): say("The repeated values of the device were struck out")
         case (.deletion, _):
             entry.link.map { say("The device \($0) was deleted, with its readings and alarms") }
-                ?? say("Readings were deleted")
+                ?? (entry.device == nil
+                    ? say("Silent devices without a place were deleted, with their readings and alarms")
+                    : say("Readings were deleted"))
         case (.import, _): say("Readings were imported")
         case (.replacement, _): say("The sensor \(entry.device?.text ?? "") was replaced by \(entry.link ?? "")")
         default: nil

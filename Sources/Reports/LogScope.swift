@@ -40,11 +40,20 @@ struct LogScope {
             && borrowing.span.upperBound >= span.lowerBound
     }
 
+    /// Of an import, the log has the times of its own devices.
+    func shown(_ entry: JournalEntry) -> JournalEntry? {
+        guard entry.kind == .import else { return has(entry) ? entry : nil }
+        var part = entry
+        part.importedSpans = entry.importedSpans.filter {
+            $1.overlaps(span) && has($0, from: $1.lowerBound, through: $1.upperBound)
+        }
+        return part.body.isEmpty ? nil : part
+    }
+
     /// A note on a wider place may name any device, so only work there belongs in the log.
-    func has(_ entry: JournalEntry) -> Bool {
+    private func has(_ entry: JournalEntry) -> Bool {
         let (from, to) = (entry.span.lowerBound, entry.span.upperBound)
         guard to >= span.lowerBound else { return false }
-        if entry.kind == .import { return entry.importedDevices.contains { has($0, from: from, through: to) } }
         guard let device = entry.device else {
             return has(entry.place, at: from) || (entry.kind == .work && areas.contains { entry.concerns($0, names) })
         }

@@ -42,11 +42,11 @@ package struct Report: Sendable {
     /// Notes, planned work and corrections, with those that were withdrawn.
     package internal(set) var entries: [JournalEntry] = []
     /// The changes since the log's start that hold for a part of it.
-    package internal(set) var limitChanges: [AuditRow] = []
+    package internal(set) var limitChanges: [LimitChanges.Row] = []
     package internal(set) var settingChanges: [PastNames.Edit] = []
     /// The sensors that have gone to other equipment.
     package internal(set) var borrowings: [Borrowing] = []
-    /// The part whose readings `--retention` drops.
+    /// The part whose readings the pruner drops, for their age or for room.
     package internal(set) var dropped: Range<Instant>?
     /// Whether it has too many series, alarms or entries to list all.
     package internal(set) var isCut = false

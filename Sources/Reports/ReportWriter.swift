@@ -18,7 +18,7 @@ package struct ReportWriter: Sendable {
 
     /// - Parameters:
     ///   - areas: The parts of the place that the reader has, if that is not all.
-    ///   - keptFrom: See `Report.dropped`.
+    ///   - keptFrom: The time before which `--retention` drops readings, also if the pruner has yet to do it.
     package func report(
         of place: String?, within areas: [Place]? = nil, in span: Range<Instant>, on clock: LocalClock,
         keptFrom: Instant? = nil
@@ -28,7 +28,9 @@ package struct ReportWriter: Sendable {
         let past = PastNames(state, changes: try await plant.allChanges(since: start), since: start)
         var scope = LogScope(areas ?? [Place(place ?? "")], in: span, past, state.names)
         var report = Report(place: place, span: span, clock: clock, made: source.time, names: state.names)
-        report.dropped = keptFrom.flatMap { $0 > span.lowerBound ? span.lowerBound..<min($0, span.upperBound) : nil }
+        let drops = try await source.journal(JournalQuery(.retention, in: span)).map(\.span.upperBound)
+        let kept = drops.reduce(keptFrom ?? .distantPast, max)
+        report.dropped = kept > span.lowerBound ? span.lowerBound..<min(kept, span.upperBound) : nil
         var changes = LimitChanges(try await PastLimits(state, from: plant), in: span)
         let postings = try await postings(in: &scope, past, state.names.fittings)
         let orders = postings.prefix(Self.seriesMax).map { LineReader.Order($0, of: $1, changes.add($0), for: report) }
@@ -76,12 +78,11 @@ package struct ReportWriter: Sendable {
         // The entries of other places must not use up the rows.
         (asked.limit, asked.withWithdrawn) = (JournalEntry.countMax, true)
         let listed = Set(report.alarms.map(\.id.address))
-        let entries = try await source.journal(asked).reversed().filter {
-            scope.has($0) || listed.contains($0.link ?? "")
-        }
+        let all = try await source.journal(asked)
+        let entries = all.reversed().compactMap { listed.contains($0.link ?? "") ? $0 : scope.shown($0) }
         // The spans that a source has noted give way to all other entries.
         var excess = entries.count - Report.rowsMax
-        report.isCut = report.isCut || excess >= 0
+        report.isCut = report.isCut || excess >= 0 || all.count >= asked.limit
         report.entries = entries.filter {
             guard excess > 0, $0.kind == .note, !$0.span.isEmpty else { return true }
             excess -= 1

@@ -1,5 +1,5 @@
 package import Ports
-import Telemetry
+package import Telemetry
 
 /// The table `journal`.
 package enum JournalTable {
@@ -55,19 +55,39 @@ package enum JournalTable {
             ])
     }
 
-    /// - Returns: Whether the table has the note.
-    static func widen(_ note: JournalEntry, _ connection: some SQLConnection) throws -> Bool {
+    /// - Returns: Whether the table has the entry.
+    static func widen(_ entry: JournalEntry, _ connection: some SQLConnection) throws -> Bool {
         try connection.run(
             """
             UPDATE journal SET start = CASE WHEN start < $2 THEN start ELSE $2 END,
-                finish = CASE WHEN finish > $3 THEN finish ELSE $3 END
-            WHERE id = $1 AND kind = 'note'
-            """, [.text(note.id), .time(note.span.lowerBound), .time(note.span.upperBound)]) > 0
+                finish = CASE WHEN finish > $3 THEN finish ELSE $3 END, body = $5
+            WHERE id = $1 AND kind = $4
+            """,
+            [
+                .text(entry.id), .time(entry.span.lowerBound), .time(entry.span.upperBound), .text(entry.kind.rawValue),
+                .bytes(entry.body),
+            ]) > 0
+    }
+
+    /// Widens the one entry that tells the logs how far the pruner has dropped readings.
+    package static func noteDrop<Connection: SQLConnection>(before time: Instant, _ connection: Connection)
+        throws(Connection.Fault)
+    {
+        try connection.run(
+            """
+            INSERT INTO journal (id, kind, start, finish, author, written, words)
+            VALUES ('retention', 'retention', $1, $2, 'Starling', \(connection.dialect.now), '')
+            ON CONFLICT (id) DO UPDATE SET finish = excluded.finish, written = excluded.written
+            WHERE journal.finish < excluded.finish
+            """, [.time(.epoch), .time(time)])
+    }
+
+    static func list(_ kinds: Set<JournalEntry.Kind>) -> String {
+        kinds.map { "'\($0.rawValue)'" }.sorted().joined(separator: ", ")
     }
 
     static func selection(_ query: JournalQuery) -> (text: String, values: [SQLValue]) {
         var values: [SQLValue] = [.time(query.from), .time(query.to), .limit(query.limit), .int64(Int64(query.offset))]
-        let kinds = query.kinds.map { "'\($0.rawValue)'" }.sorted().joined(separator: ", ")
         var filters = values.add(filters: ["device": query.device?.text, "id": query.id, "author": query.author])
         if let metric = query.metric {
             values.append(.text(metric.text))
@@ -75,7 +95,7 @@ package enum JournalTable {
         }
         let body = query.id == nil ? "CASE WHEN kind <> 'signature' THEN body END" : "body"
         let text = """
-            SELECT \(plainColumns), \(body) FROM journal WHERE kind IN (\(kinds)) AND finish >= $1 AND start < $2\(filters)
+            SELECT \(plainColumns), \(body) FROM journal WHERE kind IN (\(list(query.kinds))) AND finish >= $1 AND start < $2\(filters)
             \(query.withWithdrawn ? "" : "AND withdrawn IS NULL") ORDER BY start DESC, written DESC, id LIMIT $3 OFFSET $4
             """
         return (text, values)
@@ -110,8 +130,11 @@ extension SQLStore {
 
     package func add(_ entry: JournalEntry) async throws(StoreError) -> Bool {
         try await write("writing into the journal") { connection in
-            if entry.kind == .note, try JournalTable.widen(entry, connection) { return true }
-            guard try connection.int64("SELECT count(*) FROM journal") ?? 0 < JournalEntry.countMax else {
+            if entry.kind.widens, try JournalTable.widen(entry, connection) { return true }
+            let traces = JournalEntry.Kind.traces
+            let alike = "kind \(traces.contains(entry.kind) ? "IN" : "NOT IN") (\(JournalTable.list(traces)))"
+            guard try connection.int64("SELECT count(*) FROM journal WHERE \(alike)") ?? 0 < JournalEntry.countMax
+            else {
                 return false
             }
             try JournalTable.insert(entry, connection)

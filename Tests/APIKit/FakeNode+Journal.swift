@@ -21,6 +21,13 @@ extension FakeNode {
         now.history[series]?.first { range.contains($0.time) }?.time
     }
 
+    func struck(_ series: Series, in range: Range<Instant>) async throws(StoreError) -> StruckReadings {
+        try await history(of: series, from: range.lowerBound, to: range.upperBound, after: nil, limit: .max)
+            .reduce(into: StruckReadings()) { $0.add($1.value, shownAs: $1.value, at: $1.time) }
+    }
+
+    func settings(of series: Series) async throws(StoreError) -> PointHistory { PointHistory(of: series, in: names) }
+
     func fill(_ log: DayLog, from series: Series) async throws(StoreError) -> DayLog {
         var log = log
         for point in now.history[series] ?? [] {

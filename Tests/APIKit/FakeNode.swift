@@ -163,12 +163,9 @@ final class FakeNode: NodeStandIn {
     }
 
     func summarise(_ series: Series, with summariser: Summariser) async throws(StoreError) -> Summariser {
-        var summariser = summariser
         let range = summariser.window
-        try await summariser.add { last throws(StoreError) in
-            try await history(of: series, from: range.lowerBound, to: range.upperBound, after: last, limit: 1_000)
-        }
-        return summariser
+        return try await history(of: series, from: range.lowerBound, to: range.upperBound, after: nil, limit: .max)
+            .reduce(into: summariser) { $0.add($1.value, at: $1.time) }
     }
 
     func outline(

@@ -89,6 +89,18 @@ import Testing
         }
         #expect(try await days { $0 > 30 ? 3_000 : 0 } == [48, 48, 48])
         #expect(try await days { 500 * min(max($0 - 30, 0), 6) } == [48, 3_048, 48])
+        #expect(try await days { ($0 > 30 ? 3_000 : 0) + ($0 > 40 ? 2_000 : 0) } == [48, 48, 48], "two leaps")
+        let draws = try await days { hour in 3_000 * Double([26.0, 32, 38, 44].count { $0 < hour }) }
+        #expect(draws == [48, 12_048, 48], "a tank that is filled four times")
+        #expect(try await days { $0 > 30 ? -1_000 : 0 } == [48, 48, 48], "another meter, which shows 62")
+    }
+
+    @Test func gapsAreThoseOfTheLog() async throws {
+        let node = node(
+            "t", (-48...72).filter { !(10...14).contains($0) && $0 != 30 }.map { (Double($0), Double($0 % 3)) })
+        let text = try await answer(node, .get, path("t", hours: 0..<48).replacing("history", with: "history/gaps"))
+            .text
+        #expect(text == #"[{"from":"2026-11-01T09:00:00.000Z","to":"2026-11-01T14:00:00.000Z"}]"#)
     }
 
     @Test(arguments: UInt64(1)...4) func aDaysUseDoesNotDependOnTheRange(seed: UInt64) async throws {

@@ -38,7 +38,7 @@ import Testing
                 return page
             }, records: { _ in [] })
         let query = AnomalyQuery(from: .epoch, to: .distantFuture, limit: count)
-        var search = EpisodeSearch(query, in: source, limits: limits) { _, _ in true }
+        var search = EpisodeSearch(query, in: source, limits: limits) { _, _, _ in true }
         let (episodes, cutAfter) = try await search.run()
         return (Array(episodes.prefix(count)), cutAfter, rowsCount)
     }

@@ -33,11 +33,12 @@ extension MemoryStore: JournalStore {
 
     func add(_ entry: JournalEntry) async throws(StoreError) -> Bool {
         let isWidened = try access { content in
-            guard let index = content.journal.firstIndex(where: { $0.kind == .note && $0.id == entry.id }) else {
+            guard let index = content.journal.firstIndex(where: { $0.kind.widens && $0.id == entry.id }) else {
                 return false
             }
             let (old, new) = (content.journal[index].span, entry.span)
             content.journal[index].span = min(old.lowerBound, new.lowerBound)..<max(old.upperBound, new.upperBound)
+            content.journal[index].body = entry.body
             return true
         }
         if isWidened { return true }
@@ -55,12 +56,15 @@ extension MemoryStore: JournalStore {
     }
 
     func fill(_ log: DayLog, from series: Series) async throws(StoreError) -> DayLog {
-        var log = log
-        for point in try await history(
-            of: series, from: log.window.lowerBound, to: log.window.upperBound, after: nil, limit: .max)
-        {
-            log.add(point.value, at: point.time)
-        }
-        return log
+        try await pour(series, into: log)
+    }
+
+    func summarise(_ series: Series, with summariser: Summariser) async throws(StoreError) -> Summariser {
+        try await pour(series, into: summariser)
+    }
+
+    private func pour<Sink: ReadingSink>(_ series: Series, into sink: Sink) async throws(StoreError) -> Sink {
+        try await history(of: series, from: sink.window.lowerBound, to: sink.window.upperBound, after: nil, limit: .max)
+            .reduce(into: sink) { $0.add($1.value, at: $1.time) }
     }
 }

@@ -9,6 +9,14 @@ import Testing
 struct SilenceEpisodeTests {
     private static let series = Series(device: DeviceID(unchecked: "d"), metric: Metric(unchecked: "m"))
 
+    @Test(
+        arguments: [("10s", 10, "10 s"), ("2h", 7_200, "2 h"), ("2h", 75, "1 min 15 s")] as [(String, Int64, String)])
+    func aHoldingIsTheTimeoutIfThatHasRunOut(holding: String, waited: Int64, length: String) {
+        let names = NameCatalogue().applying([NameEntry(Self.series.device, .holdsFor(Self.series.metric), holding)])
+        let silence = Self.silence(100, noticed: 100 + waited, end: nil, every: 25)
+        #expect(AnomalyEpisode(silence, at: silence.noticed, names).reason.hasPrefix("nothing heard for \(length):"))
+    }
+
     private static func instant(_ seconds: Int64) -> Instant { Instant(microseconds: seconds * 1_000_000) }
 
     private static func silence(

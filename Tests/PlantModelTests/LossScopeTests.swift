@@ -56,6 +56,13 @@ struct LossScopeTests {
         #expect(compared { $0.phone("phone", "only low") } == ["Big box", "box"])
     }
 
+    @Test(arguments: [("change", [Loss.Cut.What.noSilence]), ("2h", [])])
+    mutating func aValueThatHoldsForGoodEndsTheWatchOfItsSilence(holding: String, lost: [Loss.Cut.What]) {
+        var search = DraftLosses(
+            shop.write { $0.name(.holdsFor(ProtectedShop.air), holding, of: "box") }, hearing: shop.hearing)
+        #expect(search.find(in: shop.inventory).flatMap(\.cuts).map(\.what) == lost)
+    }
+
     @Test func severalDevicesAreOneQuestion() async {
         struct Busy: LatestService {
             func latest(_ query: LatestQuery) async -> LatestAnswer {

@@ -4,6 +4,12 @@ protocol LoggedPremises: Premises {
     /// - Returns: That part.
     func liveThrough(_ celsius: Double, at sensors: [Sensor], use: Double) -> Range<Int64>
 
+    /// Strikes out the readings of a past span.
+    func strike(_ sensor: Sensor, in span: Range<Int64>)
+
+    /// Imports this temperature for a past span. The sensor is as usual again at its end.
+    func backfill(_ sensor: Sensor, _ celsius: Double, in span: Range<Int64>)
+
     /// The log of all days so far.
     func log(of place: String?, on node: Int) async throws -> LogText
 }
@@ -16,7 +22,13 @@ struct LogText {
         let worst: Double
     }
 
+    struct Correction {
+        let isStrike: Bool
+        let span: ClosedRange<Int64>
+    }
+
     var excursions: Set<Excursion> = []
+    var corrections: [Correction] = []
     /// The sum of all days and series.
     var secondsBeyond: Int64 = 0
     var limitsChangedAt: [Int64] = []
@@ -30,18 +42,24 @@ struct Diary {
         let sensor: Sensor
         let place: Int
         let shop: Int?
-        let span: Range<Int64>
-        let celsius: Double
+        var span: Range<Int64>
+        var celsius: Double
         let isBreach: Bool
         /// A freezer's first limits also cover its earlier readings, and so does the explanation of its metric.
         let isUnguarded: Bool
         let isUnderstood: Bool
+        var isStruck = false
+        var isImported = false
     }
+
+    /// An imported thaw begins so many seconds after the last one, and lasts as long.
+    private static let importSeconds: Int64 = 240
 
     private var entries: [Entry] = []
     private var uses: [(time: Int64, amount: Double)] = []
     /// Shows that the checks had something to check.
     private(set) var breachesCount = 0
+    private(set) var correctionsCount = 0
 
     mutating func forget(_ sensor: String) { entries.removeAll { $0.sensor.id == sensor } }
 
@@ -63,11 +81,47 @@ struct Diary {
         }
     }
 
+    /// A strike takes the sensor's last thaw out, and corrected values for the same times may follow. An import repeats it.
+    mutating func follow(_ move: Move, on premises: any LoggedPremises) {
+        func last(of sensor: Sensor) -> Int? {
+            entries.lastIndex { $0.sensor == sensor }.flatMap {
+                entries[$0].isStruck || entries[$0].isImported ? nil : $0
+            }
+        }
+        switch move.act {
+        case .strike(let sensor):
+            guard let index = last(of: sensor) else { return }
+            premises.strike(sensor, in: entries[index].span)
+            var corrected = entries[index]
+            entries[index].isStruck = true
+            guard move.manner.number.isMultiple(of: 2) else { break }
+            (corrected.celsius, corrected.isImported) = (corrected.celsius + 0.5, true)
+            premises.backfill(sensor, corrected.celsius, in: corrected.span)
+            entries.append(corrected)
+        case .importHistory(let sensor):
+            guard var again = last(of: sensor).map({ entries[$0] }) else { return }
+            let start = again.span.upperBound + Self.importSeconds
+            (again.span, again.isImported) = (start..<start + Self.importSeconds, true)
+            premises.backfill(sensor, again.celsius, in: again.span)
+            entries.append(again)
+        default: return
+        }
+        correctionsCount += 1
+    }
+
     /// - Parameter place: nil for the whole plant.
     /// - Returns: The first thing that is wrong in its log.
     func check(_ log: LogText, of place: Int?, _ settings: Settings) -> (law: Year.Breach.Law, words: String)? {
         var rest = log.excursions
         for entry in entries where [nil, entry.place, entry.shop].contains(place) {
+            if entry.isStruck || entry.isImported,
+                !log.corrections.contains(where: {
+                    $0.isStrike == entry.isStruck && $0.span.contains(entry.span.lowerBound)
+                })
+            {
+                return (.past, "the log has no line on the correction of \(entry)")
+            }
+            guard !entry.isStruck else { continue }
             let own = LogText.Excursion(
                 sensor: entry.sensor.id, place: settings.path(entry.place), span: entry.span,
                 worst: entry.sensor.value(entry.celsius))

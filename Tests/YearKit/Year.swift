@@ -13,7 +13,7 @@ struct Year {
     /// Shows that the checks had something to check.
     struct Tally {
         var (acts, refused, thawsRung, probesRung, toldAuthor, toldPhone) = (0, 0, 0, 0, 0, 0)
-        var (recoveries, otherEnds, breachesLogged) = (0, 0, 0)
+        var (recoveries, otherEnds, breachesLogged, corrections) = (0, 0, 0, 0)
     }
 
     private let premises: any Premises
@@ -36,6 +36,7 @@ struct Year {
             tally = year.tally
             tally.recoveries += year.thaws.recoveriesCount
             tally.breachesLogged += year.diary.breachesCount
+            tally.corrections += year.diary.correctionsCount
             tally.otherEnds += year.thaws.otherEndsCount
         }
         do { try await year.live(steps) } catch let breach as Breach { return breach }
@@ -100,6 +101,7 @@ struct Year {
         try await checkLosses(of: move, since: exchange(&world, with: move.world), told: loses)
         unsettled.append(world)
         if case .delete(let id) = move.act { diary.forget(id) }
+        if let logged = premises as? any LoggedPremises { diary.follow(move, on: logged) }
         guard move.isChecked else { return true }
         if let lived = premises as? any LivedPremises { try await liveOn(after: move, lived) }
         if premises.isVirtual || world.isStoreAway { try await thaw() }

@@ -15,6 +15,6 @@ ALTER ROLE starling_reader SET idle_in_transaction_session_timeout = '30s';
 
 SELECT format('GRANT CONNECT ON DATABASE %I TO starling_reader', current_database()),
     format('GRANT USAGE ON SCHEMA %I TO starling_reader', current_schema()) \gexec
-GRANT SELECT ON devices, series, readings, latest, alerts, device_names TO starling_reader;
+GRANT SELECT ON point_readings, devices, series, readings, latest, alerts, device_names TO starling_reader;
 
 COMMIT;

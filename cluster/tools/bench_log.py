@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Times the monthly log of one place on both stores, and that of a place with a tenth of its devices.
 
-Each device has one series with a reading a minute, under a limit. A time is the median of five requests.
+Each device has one series with a reading a minute, under a limit. A time is the median of five requests, of which
+the first is given too.
 """
 
 import argparse
@@ -45,7 +46,7 @@ def fill(node: Node, devices: int) -> None:
     node.ask("PUT", "/limits/cold", b'{"type":"t","high":8}')
 
 
-def seconds(node: Node, place: str, devices: int) -> float:
+def seconds(node: Node, place: str, devices: int) -> list[float]:
     times = []
     for _ in range(REQUESTS):
         start = time.monotonic()
@@ -53,7 +54,7 @@ def seconds(node: Node, place: str, devices: int) -> float:
         times.append(time.monotonic() - start)
         count = sum(day["count"] for line in json.loads(answer)["series"] for day in line["days"])
         expect("the readings in the log", count, devices * MINUTES)
-    return statistics.median(times)
+    return times
 
 
 def measure(program: str, database: str | None, devices: int) -> None:
@@ -62,10 +63,12 @@ def measure(program: str, database: str | None, devices: int) -> None:
         fill(node, devices)
         if database:
             psql(database, "-c", "VACUUM ANALYZE")
-        whole, tenth = seconds(node, "Shop", devices), seconds(node, "Shop/0", len(range(0, devices, 10)))
-        store = "PostgreSQL" if database else "embedded"
+        times = seconds(node, "Shop", devices)
+        whole, tenth = statistics.median(times), statistics.median(seconds(node, "Shop/0", len(range(0, devices, 10))))
         print(
-            f"{store}: {whole:.2f} s for {devices} series, {whole / tenth:.1f} times as long as for a tenth", flush=True
+            f"{'PostgreSQL' if database else 'embedded'}: {whole:.2f} s for {devices} series (the first time "
+            f"{times[0]:.2f} s), {whole / tenth:.1f} times as long as for a tenth",
+            flush=True,
         )
 
 

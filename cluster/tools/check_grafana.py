@@ -3,10 +3,11 @@
 
 The SQL runs as the role of reader.sql, and the requests carry a key that can only read. The script expands variables
 and macros as Grafana's documentation describes; it does not start Grafana. Exits with 1 if a query fails, lacks a
-column or finds nothing, or if the role can write.
+column or finds nothing, if the role can write, or if the view point_readings differs from the node's exports.
 """
 
 import argparse
+import functools
 import json
 import pathlib
 import re
@@ -85,6 +86,58 @@ def check_sql(place: str) -> int:
     return len(texts)
 
 
+def edit_history(node: Node, start: int) -> None:
+    """Replaces a sensor by one with another unit, and strikes out readings of both and of a formula's operand."""
+
+    def send(device: str, metric: str, readings: dict[int, float]) -> None:
+        messages = [
+            {"device_id": device, "timestamp": start + second, "metrics": [{"type": metric, "value": value}]}
+            for second, value in readings.items()
+        ]
+        node.ask("POST", "/data", json.dumps(messages).encode())
+        wait_until("the store has them", lambda: json.loads(node.ask("GET", "/cluster"))["ledger"]["pending"] == 0)
+
+    def strike(device: str, metric: str, first: int, last: int) -> Any:
+        body = {"device_id": device, "type": metric, "from": start + first, "to": start + last, "reason": "Loose"}
+        return json.loads(node.ask("POST", "/history/strike", json.dumps(body).encode()))["id"]
+
+    send("old", "f", {second: 40 + second % 7 / 3 for second in range(0, 400, 10)})
+    send("new", "c", {second: 4 + second % 3 for second in range(300, 600, 10)})
+    node.ask("PATCH", "/devices/old/metrics/f", '{"unit":"°F"}'.encode())
+    node.ask("PATCH", "/devices/new/metrics/c", '{"unit":"°C"}'.encode())
+    replacement = {"by": "new", "at": start + 350, "metrics": {"f": "c"}}
+    node.ask("POST", "/devices/old/replace", json.dumps(replacement).encode())
+    strike("old", "f", 20, 50)
+    strike("new", "c", 320, 400)
+    node.ask("DELETE", f"/history/strike/{strike('new', 'c', 500, 550)}")
+    send("new", "c", {360: 17, 365: 18})
+    node.ask("PATCH", "/devices/room/metrics/set", b'{"holds_for":"change"}')
+    node.ask("PATCH", "/devices/room/metrics/error", b'{"formula":{"operation":"difference","of":["t","set"]}}')
+    for second in (0, 100, 200):
+        send("room", "set", {second: second})
+        send("room", "t", {second + 10: 21, second + 50: 22})
+    strike("room", "set", 100, 100)
+
+
+def check_view(node: Node, place: str) -> None:
+    """Compares `point_readings` with the node's exports."""
+    start = int(time.time()) - 700
+    edit_history(node, start)
+
+    def agrees(device: str, metric: str) -> bool:
+        export = node.ask("GET", f"/history?device_id={device}&type={metric}&from={start}&format=csv").decode()
+        rows = [line.split(",") for line in export.splitlines()[1:]]
+        query = f"""SELECT to_char(time AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"') || ',' || value
+            FROM point_readings WHERE device = '{device}' AND metric = '{metric}' ORDER BY time, value"""
+        result = psql(f"postgres://starling_reader@{place}", "-At", "-c", query)
+        expect("the errors of the view", result.stderr, "")
+        viewed = [line.split(",") for line in result.stdout.split()]
+        return bool(rows) and [(row[0], float(row[1])) for row in rows] == [(at, float(value)) for at, value in viewed]
+
+    for series in (("new", "c"), ("old", "f"), ("room", "set"), ("room", "error"), ("room", "t")):
+        wait_until(f"the view has the export of {series}", functools.partial(agrees, *series))
+
+
 def check_requests(node: Node) -> int:
     node.headers = {"Authorization": f"Bearer {READ_KEY}"}
     requests = [query.get("infinityQuery", query) for query in queries("devices-api.json")]
@@ -111,7 +164,9 @@ def main() -> None:
         flags = [f"--store=postgres://postgres@{place}", f"--api-keys=admin:{ADMIN_KEY},read:{READ_KEY}"]
         with temporary_node(options.program, flags, ADMIN_KEY) as node:
             fill(node)
-            print(f"Grafana: {check_sql(place)} queries and {check_requests(node)} requests found their rows")
+            count = check_sql(place)
+            check_view(node, place)
+            print(f"Grafana: {count} queries and {check_requests(node)} requests found their rows")
 
 
 if __name__ == "__main__":

@@ -116,7 +116,7 @@ struct LimitReplay {
         var sieve = ErrorSieve(valid: models.roles.validRange(of: series), codes: state.detector.errorCodes)
         var wasError = false
         return points.filter { point in
-            let isError = sieve.isError(point.value)
+            let isError = sieve.isError(point.value, at: point.time)
             return exchange(&wasError, with: isError) || !isError
         }
     }

@@ -26,11 +26,14 @@ package struct Restudy: Sendable {
 }
 
 extension SlotCore {
+    /// - Parameter struck: The newest stored reading, if that is struck out.
     /// - Returns: false if the slot is not open or has no such series.
-    package mutating func adopt(_ detector: DetectorState, for name: Series) -> Bool {
+    package mutating func adopt(_ detector: DetectorState, struck: ReadingChoice.Key? = nil, for name: Series) -> Bool {
         guard var open = takeOpen() else { return false }
         let isKnown = open.series.number(of: name) != nil
         open.series[name]?.detector = detector
+        let isNewest = open.series[name].map { $0.time == struck?.time && $0.value == struck?.value } == true
+        open.series[name]?.keepVigil { $0.struckAt = isNewest ? struck?.time : nil }
         open.series[name]?.unsaved.noteNews()
         state = .open(open)
         return isKnown

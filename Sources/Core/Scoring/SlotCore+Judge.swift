@@ -105,7 +105,7 @@ extension SlotCore {
         let verdict = judged.isNewest ? open.judgeTogether(reading, judged, row) : judged.verdict
         if !judged.watched.isEmpty { faults.take(open.settled(judged.watched, after: verdict, row)) }
         let isUnpolled = verdict.isLate ? !arrival.isHistory : arrival.lag > ReadingBatch.historyAge
-        if isUnpolled { faults.take(LateUpload.records(of: arrival, of: series, verdict, in: &open)) }
+        if isUnpolled { faults.take(LateUpload.records(of: arrival, of: series, verdict, in: &open, &models)) }
         return verdict
     }
 

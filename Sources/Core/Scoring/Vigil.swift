@@ -42,6 +42,8 @@ struct Vigil: Hashable, Sendable {
     var missedBehind: Instant?
     /// Whether the newest value has replaced one of the same time that broke a limit.
     var isTied = false
+    /// The time of the newest reading, if a person has struck that out. No formula takes it then.
+    var struckAt: Instant?
     /// Whether the newest reading is a `Replacement`, or was found in the store, which may have it without a verdict.
     var isFound = false
     /// The spans that wait to be compared with the store, the present one last.
@@ -57,6 +59,7 @@ struct Vigil: Hashable, Sendable {
         }
         hasOutlivedEnd = hasOutlivedEnd || restedAt != nil
         (heldFor, silence, behind, missedBehind, restedAt, isTied, isFound) = (0, nil, nil, nil, nil, false, false)
+        struckAt = nil
         arrivedAt = timeBeforeStep == nil ? nil : reading.arrivedAt
         let latest = max(time ?? .distantPast, fastThrough ?? .distantPast)
         fastThrough = latest > reading.time ? latest : nil

@@ -8,6 +8,7 @@ enum VigilMark: String, CaseIterable {
     case own = "/own"
     case step = "/step"
     case tie = "/tie"
+    case struck = "/struck"
     /// Only 0.3 writes it.
     case floor = "/floor"
 
@@ -16,7 +17,7 @@ enum VigilMark: String, CaseIterable {
         guard let vigil = state.vigil else { return state.limits }
         var marks: [(Self, Instant?)] = [
             (.step, state.isBehindStep ? vigil.timeBeforeStep : nil), (.tie, vigil.isTied ? .epoch : nil),
-            (.own, vigil.hasOutlivedEnd ? .epoch : nil),
+            (.own, vigil.hasOutlivedEnd ? .epoch : nil), (.struck, state.isStruck ? .epoch : nil),
         ]
         for span in vigil.rechecks.reversed() {
             let mark: Self = span.isBeforeStep ? .beforeStep : span.missedThrough == nil ? .gap : .missed
@@ -36,6 +37,7 @@ enum VigilMark: String, CaseIterable {
             switch mark {
             case .step: state.keepVigil { $0.timeBeforeStep = run.since }
             case .tie: state.keepVigil { $0.isTied = true }
+            case .struck: state.keepVigil { $0.struckAt = time }
             case .own: state.keepVigil { $0.hasOutlivedEnd = true }
             case .beforeStep: state.suspect(beforeStepFrom: run.since, state.limits.told, firstSeen: time)
             case .gap, .missed:

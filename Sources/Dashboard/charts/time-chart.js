@@ -5,19 +5,13 @@ import { moment, withUnit } from "../parts/format.js";
 import { palette } from "../parts/theme.js";
 import { t } from "../words/language.js";
 import { axisFont, gridLines, timeAxis } from "./axes.js";
+import { withGaps } from "./gaps.js";
 import { boundsOf, guides } from "./guides.js";
 import { marked } from "./marks.js";
 import { drawable, valueScale } from "./value-scale.js";
 
 export const hasCharts = typeof globalThis.Chart === "function";
 
-/** A pause longer than this many median intervals is drawn as a gap in the line. */
-const GAP_STEPS = 8;
-const GAP_MILLISECONDS_MIN = 20000;
-/** A gap must also exceed this multiple of the range divided by the number of points. */
-const GAP_SHARES = 4;
-/** At least this share of a downsampled series is spread over its whole time. The rest may be the anomalies of one hour. */
-const SPREAD_SHARE_MIN = 1 / 3;
 const MARGIN = 0.08;
 /** Minimum distance between anomaly marks, in rem. */
 const MARK_ROOM = 0.9;
@@ -95,7 +89,7 @@ export class TimeChart {
     return [
       {
         label: "value",
-        data: withGaps(points, this.#view.to - this.#view.from),
+        data: withGaps(points, this.#view.to - this.#view.from, this.#view.gaps),
         borderColor: colour,
         borderWidth: rem * 0.1,
         borderJoinStyle: "round",
@@ -235,25 +229,4 @@ function isAlone({ dataset, dataIndex }) {
   /** @param {number} index */
   const isHole = (index) => (/** @type {LinePoint[]} */ (dataset.data)[index]?.y ?? null) === null;
   return isHole(dataIndex - 1) && isHole(dataIndex + 1);
-}
-
-/**
- * Inserts a gap wherever the series was silent. Long ranges are downsampled, so their threshold is higher.
- * @param {LinePoint[]} points
- * @param {number} length
- */
-export function withGaps(points, length) {
-  if (points.length < 3) return points;
-  const steps = [];
-  for (let index = 1; index < points.length; index += 1) steps.push(points[index].x - points[index - 1].x);
-  const usual = [...steps].sort((one, other) => one - other)[Math.floor(steps.length / 2)];
-  const spread = Math.max(points.filter((point) => !point.isAnomaly).length, points.length * SPREAD_SHARE_MIN);
-  const longest = Math.max(GAP_MILLISECONDS_MIN, usual * GAP_STEPS, (length / spread) * GAP_SHARES);
-  if (steps.every((step) => step <= longest)) return points;
-  const all = [points[0]];
-  for (let index = 1; index < points.length; index += 1) {
-    if (steps[index - 1] > longest) all.push({ x: points[index - 1].x + 1, y: null });
-    all.push(points[index]);
-  }
-  return all;
 }

@@ -2,7 +2,8 @@
 
 import { axisFont, gridLines, timeAxis } from "../charts/axes.js";
 import { drawSpells } from "../charts/state-band.js";
-import { hasCharts, withGaps } from "../charts/time-chart.js";
+import { withGaps } from "../charts/gaps.js";
+import { hasCharts } from "../charts/time-chart.js";
 import { drawable, valueScale } from "../charts/value-scale.js";
 import { moment, number } from "../parts/format.js";
 import { palette } from "../parts/theme.js";
@@ -35,10 +36,10 @@ export class CompareChart {
     this.#bands = all.filter(({ spells }) => spells.length > 0);
     const units = [...new Set(lines.map(({ unit }) => unit))];
     const { series, rem } = palette();
-    const datasets = lines.map(({ label, unit, colour, shift, points }) => ({
+    const datasets = lines.map(({ label, unit, colour, shift, points, gaps }) => ({
       label,
       yAxisID: `y${units.indexOf(unit)}`,
-      data: withGaps(points.map(({ x, y, isAnomaly }) => ({ x, y: drawable(y), isAnomaly })), range.to - range.from),
+      data: withGaps(points.map(({ x, y, isAnomaly }) => ({ x, y: drawable(y), isAnomaly })), range.to - range.from, gaps, shift),
       borderColor: series[colour],
       backgroundColor: series[colour],
       borderWidth: rem * 0.1,

@@ -1,5 +1,6 @@
 // The page that lays up to eight series over each other, and over their own past. The address holds all of it.
 
+import { askGaps } from "../charts/gaps.js";
 import { Gestures } from "../charts/gestures.js";
 import { isContact, spellsOf } from "../charts/state-band.js";
 import { YEARS } from "../charts/time-range.js";
@@ -136,6 +137,7 @@ export class ComparePage {
       const isBand = isContact(points, line.states);
       line.spells = spellsOf(points, (value) => (isBand || isStateCode(value) ? { value, state: line.written(value) } : undefined), Math.min(to, this.#site.feed.now) + shift);
       line.points = isBand ? [] : points.filter(({ y }) => !isStateCode(y));
+      line.gaps = await askGaps(id, type, line.points.map(({ x }) => ({ x: x - shift })), POINTS);
       const figures = await (line.spells.length > 0 && line.points.length === 0 ? durations : extremes)(series, from, to);
       line.figures = typeof figures === "string" ? [figures] : figures.map(line.written);
     } catch (error) {

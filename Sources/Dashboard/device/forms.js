@@ -6,6 +6,7 @@ import { element } from "../parts/dom.js";
 import { exact, isolated, parseNumber } from "../parts/format.js";
 import { confirmed, tell } from "../parts/notice.js";
 import { t } from "../words/language.js";
+import { datingFields } from "./dating.js";
 import { VERBATIM, button, field, input, mistake, select, suggestions } from "./editor.js";
 import { relearn } from "./requests.js";
 
@@ -55,10 +56,11 @@ export function deviceForm(id) {
     rows[rows.length - 1][0].focus();
   });
   const hint = element("p.editor-hint", { text: t("A slash puts one place inside another: Hall 1/Line 2. Empty a field to remove it.") });
+  const dating = datingFields();
   return {
     title: t("Name, place and labels"),
-    fields: [field(t("Name"), name), field(t("Place"), place), suggestions(place, names.places()), ...[...labels].map(labelRow), more, hint],
-    save: () => names.setDevice(id, { ...patchOf([name, place]), labels: labelsPatch(labels, rows) }),
+    fields: [field(t("Name"), name), field(t("Place"), place), suggestions(place, names.places()), ...[...labels].map(labelRow), more, hint, dating.element],
+    save: () => names.setDevice(id, { ...patchOf([name, place]), labels: labelsPatch(labels, rows) }, dating.read()),
   };
 }
 
@@ -88,10 +90,11 @@ export function metricForm(id, type) {
   const holds = select("holds_for", holding, HOLDINGS.some(([text]) => text === holding) ? HOLDINGS : [...HOLDINGS, [holding, holding]]);
   const measures = select("measures", measure, MEASURES);
   const coursePatch = () => ({ ...(holds.value !== holding && { holds_for: holds.value || null }), ...(measures.value !== measure && { measures: measures.value || null }) });
+  const dating = datingFields();
   return {
     title: t`Name, unit and role of ${type}`,
-    fields: [field(t("Name"), name), field(t("Unit"), unit), suggestions(unit, UNITS), field(t("Role"), role), ...range, field(t("A value holds"), holds), field(t("It measures"), measures), hint],
-    save: () => names.setMetric(id, type, { ...patchOf([name, unit]), ...(role.value !== before && { role: role.value }), ...validPatch(bounds), ...coursePatch() }),
+    fields: [field(t("Name"), name), field(t("Unit"), unit), suggestions(unit, UNITS), field(t("Role"), role), ...range, field(t("A value holds"), holds), field(t("It measures"), measures), hint, dating.element],
+    save: () => names.setMetric(id, type, { ...patchOf([name, unit]), ...(role.value !== before && { role: role.value }), ...validPatch(bounds), ...coursePatch() }, dating.read()),
   };
 }
 

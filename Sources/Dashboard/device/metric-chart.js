@@ -111,7 +111,7 @@ export class MetricChart {
 
   async #reload() {
     const awake = this.#awake;
-    const isNewest = await awake?.series.load(Math.min(POINTS_MAX, Math.max(POINTS_MIN, 2 * this.element.clientWidth)));
+    const isNewest = await awake?.series.load(Math.min(POINTS_MAX, Math.max(POINTS_MIN, 2 * this.element.clientWidth)), () => this.draw());
     if (!isNewest || awake !== this.#awake) return;
     mark(this.#panel.element, "loading", false);
     this.draw();
@@ -171,7 +171,7 @@ export class MetricChart {
     const words = this.#words(measured);
     const forecast = forecastLine(alarms.ofDevice(id).filter(({ type }) => type === this.#type));
     const notes = this.#context.notes().filter(({ type = this.#type }) => type === this.#type).map((note) => markOf(note, from));
-    chart.show({ from, to, notes, errors, usual, limits, forecast, unit, reasonAt: (x) => series.reasonAt(x), ...words });
+    chart.show({ from, to, notes, errors, gaps: series.gaps, usual, limits, forecast, unit, reasonAt: (x) => series.reasonAt(x), ...words });
     const points = measured.filter((point) => point.x >= from && point.x <= to);
     const anomalies = points.filter((point) => point.isAnomaly).length;
     const drawn = { points: points.length, anomalies, errors: errors.length, band: usual.length, forecast: forecast.length > 0, spells: words.spells.length, limits: boundsOf(limits).map((one) => one.value).join(" ") };

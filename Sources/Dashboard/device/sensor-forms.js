@@ -26,7 +26,7 @@ export function replaceForm(id, site, types, planned, saved) {
   const offer = () => offers.replaceChildren(...matches.map((match) => suggestions(match, [...(site.fleet.get(next.value.trim())?.metrics.keys() ?? [])].slice(0, SUGGESTED_MAX))));
   next.addEventListener("change", offer);
   offer();
-  const make = element("details.metric-matches", {}, element("summary", { text: t("The new sensor has other names for its metrics") }), pairs, offers);
+  const make = element("details.editor-more", {}, element("summary", { text: t("The new sensor has other names for its metrics") }), pairs, offers);
   const unnamed = [...site.fleet.devices].map((device) => device.id).filter((other) => other !== id && names.device(other) === other);
   const text = t("The new sensor takes over the name, place, limits and history of this one, and learns anew what is usual. This one stays watched until the new one reports.");
   return {

@@ -1,5 +1,6 @@
 // The data behind one chart: stored and live readings, episodes and the usual range.
 
+import { askGaps } from "../charts/gaps.js";
 import { alarms } from "../live/alarms.js";
 import * as api from "../live/api.js";
 import { explain } from "../parts/explain.js";
@@ -37,6 +38,8 @@ function extremes(points, pointsMax) {
 export class Series {
   /** @type {ChartPoint[]} Oldest first. */
   points = [];
+  /** @type {KnownGaps | null} */
+  gaps = null;
   /** @type {UsualSpan[]} */
   usual = [];
   /** When a new series will have learned what is usual; NaN once it has. */
@@ -66,9 +69,10 @@ export class Series {
 
   /**
    * @param {number} pointsMax
+   * @param {() => void} onGaps is called when the gaps have come, which takes longer than the points
    * @returns {Promise<boolean>} false if a newer call superseded this one
    */
-  async load(pointsMax) {
+  async load(pointsMax, onGaps) {
     const round = ++this.#round;
     [this.#added, this.#dueAt] = [0, Infinity];
     const { id, site, range } = this.#context;
@@ -88,11 +92,21 @@ export class Series {
     if (found.status === "fulfilled") this.points = this.#stored(found.value);
     else this.points = extremes(this.points.filter((point) => point.x >= from && point.x <= to), pointsMax);
     this.isLoaded = true;
+    if (found.status === "fulfilled") this.#loadGaps(round, pointsMax, onGaps);
     this.#catchUp(Infinity);
     const hasFailed = answers.some((answer) => answer.status === "rejected" && answer.reason.status !== 404);
     const isLive = range.following !== null || to > site.feed.now;
     this.#dueAt = performance.now() + (hasFailed ? RETRY_MILLISECONDS : isLive ? pause : Infinity);
     return true;
+  }
+
+  /** @param {number} round @param {number} pointsMax @param {() => void} onGaps */
+  async #loadGaps(round, pointsMax, onGaps) {
+    const measured = this.points.filter((point) => point.error === undefined);
+    const gaps = await askGaps(this.#context.id, this.#type, measured, pointsMax);
+    if (round !== this.#round || gaps === this.gaps) return;
+    this.gaps = gaps;
+    onGaps();
   }
 
   /** @param {StoredPoint[]} stored @returns {ChartPoint[]} */

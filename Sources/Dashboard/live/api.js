@@ -167,12 +167,14 @@ export async function names(tag, take) {
   return response.headers.get("ETag") ?? "";
 }
 
-/** @param {string} id @param {DevicePatch} body */
-export const patchDevice = (id, body) => json(named("/devices", "device_id", id), { method: "PATCH", body });
+/** @param {string} id @param {DevicePatch} body @param {Record<string, string>} dating since when the change holds, and why */
+export function patchDevice(id, body, dating = {}) {
+  return json(isPlain(id) ? `/devices/${id}${query(dating)}` : `/devices/-${query({ device_id: id, ...dating })}`, { method: "PATCH", body });
+}
 
-/** @param {string} id @param {string} type @param {MetricPatch} body */
-export function patchMetric(id, type, body) {
-  const path = isPlain(id) && isPlain(type) ? `/devices/${id}/metrics/${type}` : `/devices/-/metrics/-${query({ device_id: id, type })}`;
+/** @param {string} id @param {string} type @param {MetricPatch} body @param {Record<string, string>} dating */
+export function patchMetric(id, type, body, dating = {}) {
+  const path = isPlain(id) && isPlain(type) ? `/devices/${id}/metrics/${type}${query(dating)}` : `/devices/-/metrics/-${query({ device_id: id, type, ...dating })}`;
   return json(path, { method: "PATCH", body });
 }
 

@@ -174,15 +174,15 @@ export class Names {
     return this.#listeners.add(listener);
   }
 
-  /** @param {string} id @param {DevicePatch} patch */
-  async setDevice(id, patch) {
-    await api.patchDevice(id, patch);
+  /** @param {string} id @param {DevicePatch} patch @param {Record<string, string>} [dating] */
+  async setDevice(id, patch, dating) {
+    await api.patchDevice(id, patch, dating);
     await this.refresh();
   }
 
-  /** @param {string} id @param {string} type @param {MetricPatch} patch */
-  async setMetric(id, type, patch) {
-    await api.patchMetric(id, type, patch);
+  /** @param {string} id @param {string} type @param {MetricPatch} patch @param {Record<string, string>} [dating] */
+  async setMetric(id, type, patch, dating) {
+    await api.patchMetric(id, type, patch, dating);
     await this.refresh();
   }
 

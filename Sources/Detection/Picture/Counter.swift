@@ -39,9 +39,8 @@ struct Counter: Hashable, Sendable {
     private static let fallsMax: UInt8 = 3
     /// A series that rose for less time may be a level that now falls again.
     private static let provenAfter: Seconds = .week
-    /// A reset must follow this many rises and drop below `resetPart` of the last value.
+    /// A reset must follow this many rises.
     private static let risesOfRunMin: UInt8 = 4
-    private static let resetPart = 0.25
     /// A drop of one digit, or of this part of the total, is an error of rounding: the total has stayed the same.
     private static let roundingPart = 1e-5
     /// A rate above this multiple of the maximum means a replaced meter, unless the next rate is as high.
@@ -68,10 +67,13 @@ struct Counter: Hashable, Sendable {
         var value = reading
         defer { (last, lastTime) = (value, time) }
         guard let last else { return restart(at: value, time, .plain) }
-        let rounding = max(SeriesPicture.stepsMin * quantum, Self.roundingPart * last)
-        if value < last, value > Self.resetPart * last, last - value <= rounding { value = last }
-        if value < last, let step = fall(from: last, to: value, at: time, isProven: age >= Self.provenAfter) {
-            return step
+        let rounding = last > 0 ? max(SeriesPicture.stepsMin * quantum, Self.roundingPart * last) : 0
+        if let drop = TotalDrop(from: last, to: value, rounding: rounding) {
+            if drop == .dip {
+                value = last
+            } else if let step = take(drop, from: last, to: value, at: time, isProven: age >= Self.provenAfter) {
+                return step
+            }
         }
         if value > last { (rises, risesOfRun) = (min(rises, .max - 1) + 1, min(risesOfRun, .max - 1) + 1) }
         let passed = time.microseconds(since: baseTime)
@@ -99,8 +101,10 @@ struct Counter: Hashable, Sendable {
     }
 
     /// - Returns: nil if the counter runs backwards, which its rate is to show.
-    private mutating func fall(from last: Double, to value: Double, at time: Instant, isProven: Bool) -> Step? {
-        let isReset = value >= 0 && value < Self.resetPart * last && (isKnown || risesOfRun >= Self.risesOfRunMin)
+    private mutating func take(_ drop: TotalDrop, from last: Double, to value: Double, at time: Instant, isProven: Bool)
+        -> Step?
+    {
+        let isReset = drop == .reset && (isKnown || risesOfRun >= Self.risesOfRunMin)
         risesOfRun = 0
         if isReset {
             // Only this step is left out of the next rate. Otherwise frequent resets would leave no rate at all.

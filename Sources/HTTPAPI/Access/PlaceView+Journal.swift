@@ -28,6 +28,14 @@ extension PlaceView {
         try await node.archive.firstReading(of: known(series), in: range)
     }
 
+    func struck(_ series: Series, in range: Range<Instant>) async throws(StoreError) -> StruckReadings {
+        try await node.archive.struck(known(series), in: range)
+    }
+
+    func settings(of series: Series) async throws(StoreError) -> PointHistory {
+        try await node.archive.settings(of: known(series))
+    }
+
     func fill(_ log: DayLog, from series: Series) async throws(StoreError) -> DayLog {
         try await node.archive.fill(log, from: known(series))
     }

@@ -7,13 +7,12 @@ import Telemetry
 extension Handlers {
     func getDurations(_ call: Call) async throws -> Answer {
         let range = try range(of: call.query())
-        let span = range.from..<range.to
         let point = try await asking { () async throws(StoreError) in
-            try await PointReading(range.series, in: span, node)
+            try await PointReading(range.series, in: range.from..<range.to, node)
         }
-        var (course, sieve, last) = (point.course, point.sieve, Double?.none)
+        var last: Double?
         var totals: [Double: (microseconds: Int64, times: Int)] = [:]
-        func take(_ stay: Course.Stay?) throws(Problem) {
+        func take(_ stay: Course.Stay?, in span: Swift.Range<Instant>) throws(Problem) {
             guard let stay else { return }
             let begins = exchange(&last, with: stay.value) != stay.value && span.contains(stay.span.lowerBound)
             guard begins || stay.span.overlaps(span) else { return }
@@ -25,17 +24,21 @@ extension Handlers {
                     "has more than \(HTTPLimits.durationsMax) values in this range: ask for its summaries with `every`")
             }
         }
-        let window = Range(series: range.series, from: point.window.lowerBound, to: point.window.upperBound)
-        try await forEachPage(of: window, from: try await page(of: window)) { page in
-            for one in page {
-                if sieve.isError(one.value) {
-                    course.takeError(at: one.time)
-                } else {
-                    try take(course.take(one.value, at: one.time))
+        for part in point.parts {
+            var (course, sieve) = (part.course, part.sieve)
+            let window = Range(series: range.series, from: part.window.lowerBound, to: part.window.upperBound)
+            last = nil
+            try await forEachPage(of: window, from: try await page(of: window)) { page in
+                for one in page {
+                    if sieve.isError(one.value, at: one.time) {
+                        course.takeError(at: one.time)
+                    } else {
+                        try take(course.take(one.value, at: one.time), in: part.range)
+                    }
                 }
             }
+            try take(course.finish(at: node.receiptTime()), in: part.range)
         }
-        try take(course.finish(at: node.receiptTime()))
         let states = node.names.states(of: range.series)
         var json = JSONWriter()
         json.array(totals.sorted { ($1.value.microseconds, $0.key) < ($0.value.microseconds, $1.key) }) { json, total in

@@ -127,8 +127,11 @@ extension Handlers {
     private func errors(among points: [HistoryPoint], of range: Range) async -> [Bool] {
         let hasCodes = points.contains { ErrorCode.all.contains($0.value) }
         let usual = hasCodes ? try? await node.archive.usual(of: range.series, from: range.to, to: range.to) : nil
-        var sieve = ErrorSieve(valid: node.names.roles.validRange(of: range.series), codes: usual?.errorCodes ?? [])
-        return points.map { sieve.isError($0.value) }
+        let past =
+            (try? await node.archive.settings(of: range.series)) ?? PointHistory(of: range.series, in: node.names)
+        let measure = usual?.measure(set: past.steps.last?.terms.measure)
+        var sieve = ErrorSieve(ranges: past.validRanges, codes: usual?.errorCodes(of: measure) ?? [])
+        return points.map { sieve.isError($0.value, at: $0.time) }
     }
 
     // MARK: Export

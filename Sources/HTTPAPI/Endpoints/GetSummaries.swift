@@ -16,17 +16,29 @@ extension Handlers {
         let early = asked.to.advanced(byMicroseconds: -Self.periodsDefault * unit.length)
         let from = query.text("from") == nil ? unit.period(around: early, on: clock).lowerBound : asked.from
         let series = asked.series
-        let summariser = try await asking { () async throws(StoreError) in
+        let summary = try await asking { () async throws(StoreError) in
             try await PointReading(series, in: from..<asked.to, node)
                 .summary(by: unit, at: node.receiptTime(), periodsMax: HTTPLimits.pointsMax)
         }
-        guard !summariser.isOverfull else {
+        guard summary.periods.count <= HTTPLimits.pointsMax else {
             throw Problem.badParameter(
                 "every", "gives more than \(HTTPLimits.pointsMax) periods: ask for a shorter range")
         }
-        var answer = Answer(json: json(of: summariser.periods, series, leftOut: summariser.leftOut))
+        var answer = Answer(json: json(of: summary.periods, series, leftOut: summary.leftOut))
         answer.headers[.cacheControl] = "no-store"
         return answer
+    }
+
+    /// `GET /history/gaps`: the times for which no value held, as in the log.
+    func getGaps(_ call: Call) async throws -> Answer {
+        let range = try range(of: call.query())
+        let summary = try await asking { () async throws(StoreError) in
+            try await PointReading(range.series, in: range.from..<range.to, node)
+                .summary(by: .month, at: node.receiptTime(), periodsMax: HTTPLimits.pointsMax)
+        }
+        var json = JSONWriter()
+        json.array(summary.gaps) { json, gap in json.object { $0.writeEnds(of: gap) } }
+        return Answer(json: json, headers: [.cacheControl: "no-store"])
     }
 
     private func json(of periods: [PeriodSummary], _ series: Series, leftOut: Int) -> JSONWriter {
@@ -50,6 +62,7 @@ extension Handlers {
                     json.member("first", period.first)
                     json.member("last", period.last)
                     json.member("mean_over_time", period.meanOverTime)
+                    json.member("unit", period.formerUnit)
                     period.use?.write(to: &json)
                 }
             }

@@ -68,17 +68,9 @@ struct ImportBook {
             let claimed = try await notes.claim(missing, for: row) { Self.marks(of: coming, erasedBy: $0) }
             row.found = claimed.union(stored.flatMap(\.keys.keys))
             try await put(row)
-            try await log(part, adding: missing.filter { !$0.value.isEmpty }.keys.map(\.device))
         } catch {
             throw handlers.problem(of: error)
         }
-    }
-
-    private func log(_ part: ImportPart, adding devices: [DeviceID]) async throws(StoreError) {
-        guard !devices.isEmpty else { return }
-        var entry = JournalEntry(.import, Alarm.Remark(by: caller.name, at: handlers.node.receiptTime(), note: ""))
-        (entry.span, entry.importedDevices) = (part.span.lowerBound..<part.span.upperBound, Set(devices).sorted())
-        _ = try await handlers.node.records.add(entry)
     }
 
     func undo(_ part: ImportPart, _ ledger: FlockLedger) async throws(Problem) -> Undone {

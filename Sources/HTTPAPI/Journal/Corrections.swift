@@ -16,22 +16,14 @@ extension Handlers {
         guard let device = entry.device, let metric = entry.metric, let from = try body.instant("from"),
             let to = try body.instant("to"), from <= to
         else { throw Problem.badRequest("give `device_id`, `type`, `from`, and a `to` that is not before it") }
-        let range = Range(
-            series: Series(device: device, metric: metric), from: from, to: max(to, from.advanced(byMicroseconds: 1)))
-        var (struck, times, last) = (JournalEntry.Readings(), StruckTimes(), from)
-        let first = try await page(of: range)
-        guard let start = first.first?.time else {
+        let range = from..<max(to, from.advanced(byMicroseconds: 1))
+        let struck = try await asking { () async throws(StoreError) in
+            try await node.archive.struck(Series(device: device, metric: metric), in: range)
+        }
+        guard let span = struck.span else {
             throw Problem.notFound("no reading that counts is stored in this span: check its ends")
         }
-        try await forEachPage(of: range, from: first) { page in
-            for point in page {
-                struck.add(point.value)
-                times.add(point.time)
-            }
-            last = page.last?.time ?? last
-        }
-        (entry.span, entry.readings) = (start..<last.advanced(byMicroseconds: 1), struck)
-        entry.body = times.bytes
+        (entry.span, entry.readings, entry.body) = (span, struck.shown, struck.bytes)
         return try await added(entry)
     }
 }

@@ -211,7 +211,7 @@ extension JSONWriter {
             let own: KeyValuePairs<String, String?> =
                 switch entry.kind {
                 case .note: ["at": from, "to": entry.span.isEmpty ? nil : to, "text": text, "alarm": entry.link]
-                case .strike, .deletion, .import:
+                case .strike, .deletion, .import, .retention:
                     ["from": from, "to": to, "reason": text, "deleted_device": entry.link]
                 case .signature: ["from": from, "to": to, "digest": entry.link]
                 case .work: ["from": from, "until": to, "note": text]

@@ -1,4 +1,5 @@
 import Formats
+import Gate
 import HTTPServer
 import Plant
 import Ports
@@ -56,7 +57,8 @@ struct LogRequest {
     }
 
     func report() async throws(Problem) -> Report {
-        try await handlers.asking { () async throws(StoreError) in
+        try? await handlers.sink.imports.write(to: node.records)
+        return try await handlers.asking { () async throws(StoreError) in
             try await ReportWriter(node, plant: handlers.plant).report(
                 of: place, within: areas, in: span, on: clock, keptFrom: handlers.keptFrom)
         }

@@ -92,21 +92,8 @@ struct LogRoutes {
         let (device, node, plant) = (try Handlers.device(of: call), handlers.node, handlers.plant)
         let remark = Alarm.Remark(by: call.caller.name, at: node.receiptTime(), note: "")
         let existed = try await handlers.asking { () async throws(StoreError) in
-            var first = Instant.distantFuture
-            for metric in try await node.fleet.device(device)?.metrics ?? [] where !device.isOfDemo {
-                first =
-                    try await node.archive.firstReading(
-                        of: Series(device: device, metric: metric), in: .distantPast..<first) ?? first
-            }
-            let changes = try await plant.allChanges(
-                since: .epoch, of: plant.plant.names.fittings.ancestry(of: device).map(\.text))
-            var lines: [JournalEntry] = []
-            for (span, home) in PastNames(plant.plant, changes: changes, since: .epoch).stays(of: device) {
-                var entry = JournalEntry(.deletion, remark)
-                (entry.link, entry.place) = (device.text, home.path.isEmpty ? nil : home.path)
-                entry.span = span.clamped(to: min(first, remark.at)..<remark.at)
-                if !entry.span.isEmpty { lines.append(entry) }
-            }
+            let lines = try await DeletionLines.of(
+                try await node.fleet.device(device), remark, in: plant, first: node.archive.firstReading)
             // On a full disk, only the deletion makes room for its lines.
             guard try await node.fleet.delete(device) else { return false }
             for line in lines { _ = try await node.records.add(line) }

@@ -78,7 +78,7 @@ struct ReportJSON {
         }
     }
 
-    private func write(_ row: AuditRow, to json: inout JSONWriter) {
+    private func write(_ row: LimitChanges.Row, to json: inout JSONWriter) {
         json.object {
             $0.member("at", row.time.description)
             $0.member("reason", row.reason)
@@ -147,7 +147,7 @@ struct ReportJSON {
 }
 
 extension JSONWriter {
-    fileprivate mutating func writeEnds(of span: Range<Instant>) {
+    mutating func writeEnds(of span: Range<Instant>) {
         member("from", span.lowerBound.description)
         member("to", span.upperBound.description)
     }

@@ -88,9 +88,11 @@ final class ChangeRequest: Sendable {
         {
             throw Problem.otherPlaces
         }
+        // An earlier time may lie in the log of another place. An undo has the date of its change.
+        if handlers.node is PlaceView, dating != nil || (draft.undoes != nil && draft.since < draft.time) {
+            throw Problem.otherPlaces
+        }
         if let dating {
-            // An earlier time may lie in the log of another place.
-            guard !(handlers.node is PlaceView) else { throw Problem.otherPlaces }
             guard
                 draft.ownEdits.allSatisfy({
                     [NameEntry.kind, AlarmLimit.kind, FittingRecord.kind].contains($0.key.kind)

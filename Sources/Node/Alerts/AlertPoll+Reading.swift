@@ -41,7 +41,7 @@ extension AlertPoll {
             }
             furtherShelvings = try await IncidentMembers(reader: reader, now: now).shelvings().filter(
                 plant.names.holds)
-            if let store = reader.store { try await readEpisodes(from: store, at: now, typed: typed) }
+            if let store = reader.store { try await readEpisodes(from: store, at: now, plant.names, typed: typed) }
         }
         // People's actions come last, so that a poll which has hung takes none of them back.
         shelvings = try await reader.shelvings(at: now, in: plant)
@@ -55,7 +55,8 @@ extension AlertPoll {
     }
 
     private mutating func readEpisodes(
-        from store: any Store, at now: Instant, typed: ([AnomalyEpisode]) async -> [AnomalyEpisode]
+        from store: any Store, at now: Instant, _ names: NameCatalogue,
+        typed: ([AnomalyEpisode]) async -> [AnomalyEpisode]
     ) async throws(StoreError) {
         let rows = Request.rowsMax
         var query = AnomalyQuery(from: request.from, to: request.to, limit: rows)
@@ -63,10 +64,10 @@ extension AlertPoll {
         let anomalies = try await store.episodes(of: .anomaly, query, at: now)
         // A device that fell silent before the clock went back has its silence in the future.
         let ever = AnomalyQuery(from: request.from, to: .distantFuture, limit: rows)
-        episodes = try await anomalies.episodes + typed(store.episodes(of: .silence, ever, at: now).episodes)
+        episodes = try await anomalies.episodes + typed(store.episodes(of: .silence, ever, at: now, names).episodes)
         cutAt = anomalies.cutAt
         for one in request.followed + unknownIncidents {
-            let answer = try await store.episodes(of: one.cause, one.query, at: now)
+            let answer = try await store.episodes(of: one.cause, one.query, at: now, names)
             followed[one.alert] = answer.episodes
             if answer.cutAt != nil { partial.insert(one.alert) }
         }

@@ -4,33 +4,6 @@ import Platform
 import Ports
 import Telemetry
 
-extension SeriesCourse.Stretch {
-    fileprivate func shown(_ point: HistoryPoint) -> HistoryPoint {
-        guard !conversions.isEmpty else { return point }
-        let value = conversions.reduce(point.value) { $1.reading($0) }
-        return HistoryPoint(time: point.time, value: value, score: point.score, result: point.result)
-    }
-
-    /// A store orders readings by time and stored value, so it cannot go on from a converted point by itself.
-    fileprivate func page(after: HistoryPoint?, limit: Int, in store: any Store) async throws(StoreError)
-        -> [HistoryPoint]
-    {
-        guard !conversions.isEmpty else {
-            return try await store.history(
-                of: series, from: range.lowerBound, to: range.upperBound, after: after, limit: limit)
-        }
-        let from = max(range.lowerBound, after?.time ?? .distantPast)
-        var (points, page) = ([HistoryPoint](), [HistoryPoint]())
-        repeat {
-            page = try await store.history(of: series, from: from, to: range.upperBound, after: page.last, limit: limit)
-            points += page.map(shown).filter { point in
-                after.map { ($0.time, $0.value) < (point.time, point.value) } ?? true
-            }
-        } while page.count == limit && points.count < limit
-        return Array(points.prefix(limit))
-    }
-}
-
 /// A series' history as people mean it: with the devices that its own has replaced, and without what is struck out.
 struct Archive: ArchiveService {
     let store: any Store
@@ -41,10 +14,6 @@ struct Archive: ArchiveService {
 
     /// Maximum number of alarms searched for the episodes of one answer.
     private static let linkedAlarmsMax = 10_000
-
-    private typealias Part = SeriesCourse.Stretch
-
-    private static let pageMax = 5_000
 
     func history(of series: Series, from: Instant, to: Instant, after: HistoryPoint?, limit: Int)
         async throws(StoreError) -> [HistoryPoint]
@@ -62,30 +31,53 @@ struct Archive: ArchiveService {
     {
         var reducer = HistoryReducer(pointsMax: points)
         try await forEachPart(of: series, in: from..<max(from, to)) { part async throws(StoreError) in
-            let (own, range) = (part.series, part.range)
-            let (from, to) = (range.lowerBound, range.upperBound)
-            if let outline = try await store.outline(of: own, from: from, to: to, points: points) {
+            if case .whole(let range) = part.readings,
+                let outline = try await store.outline(
+                    of: part.stretch.series, from: range.lowerBound, to: range.upperBound, points: points)
+            {
                 for point in outline { reducer.add(part.shown(point)) }
-                return
+            } else {
+                try await part.forEach(in: store) { reducer.add(part.shown($0)) }
             }
-            var page: [HistoryPoint] = []
-            repeat {
-                page = try await store.history(of: own, from: from, to: to, after: page.last, limit: Self.pageMax)
-                for point in page { reducer.add(part.shown(point)) }
-            } while page.count == Self.pageMax && !Task.isCancelled
         }
         return reducer.finish()
+    }
+
+    func struck(_ series: Series, in range: Range<Instant>) async throws(StoreError) -> StruckReadings {
+        var struck = StruckReadings()
+        try await forEachPart(of: series, in: range) { part async throws(StoreError) in
+            try await part.forEach(in: store) { struck.add($0.value, shownAs: part.shown($0).value, at: $0.time) }
+        }
+        guard !Task.isCancelled else { throw StoreError(.unavailable, "the caller cancelled this strike") }
+        return struck
+    }
+
+    func settings(of series: Series) async throws(StoreError) -> PointHistory {
+        try await PointHistory(of: series, from: plantKeeper, first: firstReading)
     }
 
     func summarise(_ series: Series, with summariser: Summariser) async throws(StoreError) -> Summariser {
         var (summariser, meter) = (summariser, Series?.none)
         try await forEachPart(of: series, in: summariser.window) { part async throws(StoreError) in
-            let (own, range) = (part.series, part.range)
+            let own = part.stretch.series
             if exchange(&meter, with: own) ?? own != own { summariser.changeMeter() }
-            (summariser.window, summariser.conversions) = (range, part.conversions)
-            summariser = try await store.summarise(own, with: summariser)
+            summariser.conversions = part.stretch.conversions
+            try await Self.pour(part.readings, into: &summariser) { sink async throws(StoreError) in
+                try await store.summarise(own, with: sink)
+            }
         }
         return summariser
+    }
+
+    private static func pour<Sink: ReadingSink>(
+        _ part: StruckSpans.Part, into sink: inout Sink, byStore: (Sink) async throws(StoreError) -> Sink
+    ) async throws(StoreError) {
+        switch part {
+        case .spared(let points): for point in points { sink.add(point.value, at: point.time) }
+        case .whole(let range):
+            sink.window = range
+            sink = try await byStore(sink)
+        }
     }
 
     func fill(_ log: DayLog, from series: Series) async throws(StoreError) -> DayLog {
@@ -100,9 +92,10 @@ struct Archive: ArchiveService {
             struck += try await strikes(of: heir, in: window)
         }
         try await StruckSpans(struck, of: series, in: window).forEachPart(in: store, until: { false }) {
-            (_, range) async throws(StoreError) in
-            log.window = range
-            log = try await store.fill(log, from: series)
+            part async throws(StoreError) in
+            try await Self.pour(part, into: &log) { sink async throws(StoreError) in
+                try await store.fill(sink, from: series)
+            }
         }
         return log
     }
@@ -127,27 +120,27 @@ struct Archive: ArchiveService {
         return all
     }
 
-    private func unstruck(_ query: AnomalyQuery) async throws(StoreError) -> (Series, Instant) -> Bool {
+    private func unstruck(_ query: AnomalyQuery) async throws(StoreError) -> EpisodeSearch.Counts {
         var asked = JournalQuery(.strike, in: query.from..<max(query.from, query.to))
         asked.device = query.device
         let strikes = Dictionary(grouping: try await store.journal(asked), by: \.device)
         let fittings = plantKeeper.names.fittings
-        return { series, time in
+        return { series, time, value in
             fittings.heir(of: series.device, at: time) != nil
-                && strikes[series.device]?.contains { $0.strikes(series.metric, at: time) } != true
+                && strikes[series.device]?.contains { $0.strikes(series.metric, at: time, value: value) } != true
         }
     }
 
     /// Of a replaced device and its successor, either may lack a metric.
     private func forEachPart(
         of series: Series, in range: Range<Instant>, until isDone: () -> Bool = { false },
-        _ read: (Part) async throws(StoreError) -> Void
+        _ read: (HistoryPart) async throws(StoreError) -> Void
     ) async throws(StoreError) {
         let chain = try await SeriesCourse.stretches(of: series, plantKeeper.names.fittings, first: firstReading)
         for (stretch, spans) in try await parts(of: chain, in: range) {
             do {
-                try await spans.forEachPart(in: store, until: isDone) { (_, range) async throws(StoreError) in
-                    try await read(stretch.part(range))
+                try await spans.forEachPart(in: store, until: isDone) { readings async throws(StoreError) in
+                    try await read(HistoryPart(stretch: stretch, readings: readings))
                 }
             } catch {
                 guard error.code == .unknownSeries, chain.count > 1 else { throw error }
@@ -157,8 +150,10 @@ struct Archive: ArchiveService {
 
     /// - Parameter chain: Newest first.
     /// - Returns: Oldest first.
-    private func parts(of chain: [Part], in range: Range<Instant>) async throws(StoreError) -> [(Part, StruckSpans)] {
-        var (parts, struck) = ([(Part, StruckSpans)](), [JournalEntry]())
+    private func parts(of chain: [SeriesCourse.Stretch], in range: Range<Instant>) async throws(StoreError)
+        -> [(SeriesCourse.Stretch, StruckSpans)]
+    {
+        var (parts, struck) = ([(SeriesCourse.Stretch, StruckSpans)](), [JournalEntry]())
         for stretch in chain {
             let (series, span) = (stretch.series, stretch.range.clamped(to: range))
             struck += try await strikes(of: series, in: range)
@@ -170,14 +165,9 @@ struct Archive: ArchiveService {
     }
 
     func firstReading(of series: Series, in range: Range<Instant>) async throws(StoreError) -> Instant? {
-        do {
-            return try await store.history(
-                of: series, from: range.lowerBound, to: range.upperBound, after: nil, limit: 1
-            ).first?.time
-        } catch {
-            guard error.code == .unknownSeries else { throw error }
-            return nil
-        }
+        try await ReadingSearch.known { () async throws(StoreError) in
+            try await store.history(of: series, from: range.lowerBound, to: range.upperBound, after: nil, limit: 1)
+        }.first?.time
     }
 
     func usual(of series: Series, from: Instant, to: Instant) async throws(StoreError) -> Usual {
@@ -196,7 +186,8 @@ struct Archive: ArchiveService {
         let (episodes, cutAfter) = try await search.run()
         let silences = try await store.silences(query)
         let incidents = try await IncidentMembers(reader: desk.both, now: clock.instant).incidents(query).map(\.episode)
-        let newest = AnomalyEpisode.newest(of: episodes + incidents, silences, limit: query.limit, at: clock.instant)
+        let newest = AnomalyEpisode.newest(
+            of: episodes + incidents, silences, limit: query.limit, at: clock.instant, plantKeeper.names)
         return (await store.typed(newest), cutAfter)
     }
 

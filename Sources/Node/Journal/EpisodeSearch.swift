@@ -23,9 +23,12 @@ struct EpisodeSearch {
         let records: (AnomalyQuery) async throws(StoreError) -> [AnomalyEpisode]
     }
 
+    /// Whether a reading counts, unlike one that is struck out. Its value may be unknown.
+    typealias Counts = (Series, Instant, Double?) -> Bool
+
     private let query: AnomalyQuery
     private let source: Source
-    private let stands: (Series, Instant) -> Bool
+    private let stands: Counts
     private let limits: Limits
     private var pages = EpisodePages()
     /// The pages have all records from this time on.
@@ -33,11 +36,7 @@ struct EpisodeSearch {
     /// Whether an episode goes on before the pages that were read when it had this id.
     private var reachesBack: [AlertID: Bool] = [:]
 
-    /// - Parameter stands: Whether a reading counts, unlike one that is struck out.
-    init(
-        _ query: AnomalyQuery, in source: Source, limits: Limits = Limits(),
-        stands: @escaping (Series, Instant) -> Bool
-    ) {
+    init(_ query: AnomalyQuery, in source: Source, limits: Limits = Limits(), stands: @escaping Counts) {
         (self.query, self.source, self.stands, self.limits, recordsFrom) = (query, source, stands, limits, query.to)
     }
 
@@ -54,7 +53,8 @@ struct EpisodeSearch {
             let isLast =
                 rowsCount >= limits.rowsMax || pages.runsCount >= limits.pageMax || Task.isCancelled
                 || (floor == page.to && page.limit == limits.pageMax)
-            pages.take(rows.filter { stands($0.series, $0.time) }, within: (isLast ? query.from : floor)..<page.to)
+            pages.take(
+                rows.filter { stands($0.series, $0.time, $0.value) }, within: (isLast ? query.from : floor)..<page.to)
             if floor == query.from || isLast { return (pages.episodes, floor == query.from ? nil : rowsCount) }
             if let whole = try await newest(from: floor) { return (whole, nil) }
             (page.to, page.limit) = (floor, min(page.limit * limits.pageGrowth, limits.pageMax))
@@ -72,7 +72,9 @@ struct EpisodeSearch {
         all.limit = limit
         let records = try await source.records(all)
         recordsFrom = start(ofFull: records.map(\.start), limit)
-        pages.records = records.filter { $0.kind != .anomaly || stands($0.series, $0.start) }
+        pages.records = records.filter {
+            $0.kind != .anomaly || stands($0.series, $0.start, $0.peak == $0.start ? $0.value : nil)
+        }
     }
 
     /// - Returns: The newest episodes, if enough of them truly begin at `floor` or later.

@@ -34,7 +34,9 @@ struct JournalKeeper: JournalService {
     func add(_ entry: JournalEntry) async throws(StoreError) -> JournalEntry? {
         var entry = entry
         var random = SystemRandomNumberGenerator()
-        if ![.note, .signature].contains(entry.kind) || entry.id.isEmpty { entry.id = JournalEntry.id(using: &random) }
+        if entry.id.isEmpty || !(entry.kind.widens || entry.kind == .signature) {
+            entry.id = JournalEntry.id(using: &random)
+        }
         guard try await store.add(entry) else { return nil }
         await journalGuard?.note(entry)
         try await restudy(after: entry)
@@ -53,11 +55,12 @@ struct JournalKeeper: JournalService {
     /// Has the owner of a struck series replace its detector by one that has seen only the readings that count.
     private func restudy(after entry: JournalEntry) async throws(StoreError) {
         let now = clock.instant
-        guard entry.kind == .strike, let device = entry.device, let metric = entry.metric,
-            now.microseconds(since: entry.span.upperBound) < Restudy.span,
+        guard entry.kind == .strike, let device = entry.device, let metric = entry.metric else { return }
+        let series = Series(device: device, metric: metric)
+        let isOperand = plantKeeper.names.formulas[device]?.values.contains { $0.operands.contains(metric) } == true
+        guard isOperand || now.microseconds(since: entry.span.upperBound) < Restudy.span,
             let models = await scoring.whenLocal({ $0.models })
         else { return }
-        let series = Series(device: device, metric: metric)
         var from = max(
             now.advanced(byMicroseconds: -Restudy.span),
             plantKeeper.names.fittings.lineage(of: device).first?.at ?? .distantPast)
@@ -74,9 +77,19 @@ struct JournalKeeper: JournalService {
                 of: series, from: from, to: .distantFuture, after: page.last, limit: Self.restudyPage)
             study.take(page)
         } while page.count == Self.restudyPage
-        let call = DetectorCall(series, study.detector)
+        let call = DetectorCall(series, study.detector, struck: isOperand ? try await struckNewest(of: series) : nil)
         _ = try? await scoring.adopt(call)
         _ = await peers.ask(peers.owners, within: Self.adoptPatience) { try await peers.scoring(of: $0).adopt(call) }
+    }
+
+    private func struckNewest(of series: Series) async throws(StoreError) -> ReadingChoice.Key? {
+        let stored = try await ReadingSearch.known { () async throws(StoreError) in
+            try await ReadingSearch.points(
+                of: series, before: clock.instant.advanced(byMicroseconds: Alert.aheadMax), in: page)
+        }
+        guard let last = stored.last else { return nil }
+        let counted = try await archive.history(of: series, from: last.time, to: .distantFuture, after: nil, limit: 1)
+        return counted.isEmpty ? ReadingChoice.Key(time: last.time, value: last.value) : nil
     }
 
     /// The audit precedes the deletion, so that it also tells of one that a crash cut short.

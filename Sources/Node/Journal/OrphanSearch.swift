@@ -85,9 +85,6 @@ struct OrphanSearch {
 
     private func page(_ series: Series, _ from: Instant, _ limit: Int) async throws(StoreError) -> [HistoryPoint] {
         guard from < .distantFuture else { return [] }
-        do { return try await read(series, from, limit) } catch {
-            guard error.code == .unknownSeries else { throw error }
-            return []
-        }
+        return try await ReadingSearch.known { () async throws(StoreError) in try await read(series, from, limit) }
     }
 }

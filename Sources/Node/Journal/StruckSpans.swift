@@ -3,6 +3,13 @@ import Telemetry
 
 /// Cuts a range of one series around the readings that are struck out.
 struct StruckSpans {
+    enum Part {
+        /// All stored readings of these times count.
+        case whole(Range<Instant>)
+        /// The readings that lie among struck ones.
+        case spared([HistoryPoint])
+    }
+
     private static let pageMax = 5_000
 
     private let series: Series
@@ -16,7 +23,7 @@ struct StruckSpans {
         {
             let span = strike.span.clamped(to: range)
             if let last = groups.last?.span, last.overlaps(span) {
-                groups[groups.count - 1].span = last.lowerBound..<max(last.upperBound, span.upperBound)
+                groups[groups.count - 1].span = last.joined(with: span)
                 groups[groups.count - 1].strikes.append(strike)
             } else {
                 groups.append((span, [strike]))
@@ -26,37 +33,24 @@ struct StruckSpans {
 
     /// Gives `read` the parts that count, oldest first. The last may be empty, and still shows whether the series is known.
     func forEachPart(
-        in store: any Store, until isDone: () -> Bool, _ read: (Series, Range<Instant>) async throws(StoreError) -> Void
+        in store: any Store, until isDone: () -> Bool, _ read: (Part) async throws(StoreError) -> Void
     ) async throws(StoreError) {
         var start = range.lowerBound
         for (span, strikes) in groups {
-            guard !isDone() else { return }
-            for cut in try await cuts(in: span, by: strikes, store) {
-                if start < cut.lowerBound, !isDone() { try await read(series, start..<cut.lowerBound) }
-                start = cut.upperBound
+            if start < span.lowerBound, !isDone() { try await read(.whole(start..<span.lowerBound)) }
+            start = span.upperBound
+            // Other readings can lie among the struck ones, and can come at any later time. Only the store knows them.
+            var (page, isLeft) = ([HistoryPoint](), strikes.contains { $0.metric == nil || !$0.body.isEmpty })
+            while isLeft, !isDone() {
+                page = try await store.history(
+                    of: series, from: span.lowerBound, to: span.upperBound, after: page.last, limit: Self.pageMax)
+                isLeft = page.count == Self.pageMax
+                let spared = page.filter { point in
+                    !strikes.contains { $0.strikes($0.metric ?? series.metric, at: point.time, value: point.value) }
+                }
+                if !spared.isEmpty { try await read(.spared(spared)) }
             }
         }
-        if !isDone() { try await read(series, start..<range.upperBound) }
-    }
-
-    /// Other readings can lie between the struck ones, and can come at any later time. Only the store knows them.
-    private func cuts(in span: Range<Instant>, by strikes: [JournalEntry], _ store: any Store) async throws(StoreError)
-        -> [Range<Instant>]
-    {
-        guard strikes.contains(where: { $0.metric == nil || !$0.body.isEmpty }) else { return [span] }
-        var (cuts, page, start) = ([Range<Instant>](), [HistoryPoint](), Instant?.some(span.lowerBound))
-        repeat {
-            page = try await store.history(
-                of: series, from: span.lowerBound, to: span.upperBound, after: page.last, limit: Self.pageMax)
-            for point in page {
-                if strikes.contains(where: { $0.strikes($0.metric ?? series.metric, at: point.time) }) {
-                    start = start ?? point.time
-                } else if let first = start.take(), first < point.time {
-                    cuts.append(first..<point.time)
-                }
-            }
-        } while page.count == Self.pageMax
-        if let start { cuts.append(start..<span.upperBound) }
-        return cuts
+        if !isDone() { try await read(.whole(start..<range.upperBound)) }
     }
 }

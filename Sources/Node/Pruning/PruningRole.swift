@@ -2,6 +2,7 @@ import Core
 import Distributed
 import Logging
 import Pipeline
+import Plant
 import Platform
 import Ports
 import Telemetry
@@ -19,6 +20,8 @@ struct PruningRole: PruningService {
     let peers: Peers
     let flockStatus: FlockStatus
     let models: ModelDesk
+    let plantKeeper: PlantKeeper
+    let archive: any ArchiveService
     let logger: Logger
     private let clock = SystemClock()
 
@@ -127,6 +130,24 @@ extension PruningRole: PrunedFlock {
         let answers = await others
         let unsettled = answers.given.filter { !$0.answer.isTrue }.map(\.owner.name) + answers.missing.map(\.name)
         return (isSettled ? unsettled : unsettled + [settings.name]).sorted()
+    }
+
+    func lines(ofDeleting devices: [DeviceID]) async throws(StoreError) -> [DeviceID: [JournalEntry]] {
+        let remark = Alarm.Remark(by: "Starling", at: clock.instant, note: DeletionLines.reason)
+        var lines: [DeviceID: [JournalEntry]] = [:]
+        for device in devices {
+            lines[device] = try await DeletionLines.of(
+                try await store.device(device), remark, in: plantKeeper, first: archive.firstReading)
+        }
+        return lines
+    }
+
+    func record(_ lines: [JournalEntry]) async throws(StoreError) {
+        var random = SystemRandomNumberGenerator()
+        for var line in DeletionLines.shared(lines) {
+            if line.id.isEmpty { line.id = JournalEntry.id(using: &random) }
+            _ = try await store.add(line)
+        }
     }
 
     /// Sends the tombstones to all peers concurrently, one call at a time per peer.

@@ -1,4 +1,5 @@
 package import Detection
+package import Ports
 package import Telemetry
 import Transport
 
@@ -6,14 +7,21 @@ import Transport
 package struct DetectorCall: Hashable, Sendable, WireValue {
     package let series: Series
     package let detector: DetectorState
+    /// The newest stored reading of a formula's operand, if that is struck out. An owner of 0.3 refuses a call that has one.
+    package private(set) var struck: ReadingChoice.Key?
 
-    package init(_ series: Series, _ detector: DetectorState) { (self.series, self.detector) = (series, detector) }
+    package init(_ series: Series, _ detector: DetectorState, struck: ReadingChoice.Key? = nil) {
+        (self.series, self.detector, self.struck) = (series, detector, struck)
+    }
 
     package func encode(into writer: inout ByteWriter) throws(FormatError) {
         let bytes = detector.encoded()
         try writer.write(series)
         writer.writeVarint(bytes.count)
         writer.write(bytes: bytes)
+        guard let struck else { return }
+        writer.write(struck.time.microseconds)
+        writer.write(struck.value)
     }
 
     package init(decoding reader: inout ByteReader) throws(FormatError) {
@@ -23,5 +31,7 @@ package struct DetectorCall: Hashable, Sendable, WireValue {
             throw .invalid(what: "detector")
         }
         self.detector = detector
+        guard !reader.isAtEnd else { return }
+        struck = ReadingChoice.Key(time: Instant(microseconds: try reader.readInt64()), value: try reader.readDouble())
     }
 }

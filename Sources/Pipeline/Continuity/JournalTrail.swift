@@ -29,6 +29,10 @@ struct JournalTrail: Equatable, Sendable {
             [.note, .strike, .view, .import, .signature].contains(entry.kind)
                 || (entry.kind == .deletion && entry.device == nil)
         else { return }
+        // An import's entry grows with each request, and only its last form matters.
+        if entry.kind == .import, let index = writes.lastIndex(where: { $0.entry.id == entry.id }) {
+            return writes[index] = Write(entry: entry, time: time)
+        }
         if safeCount == writes.count { safeCount += 1 }
         writes.append(Write(entry: entry, time: time))
     }

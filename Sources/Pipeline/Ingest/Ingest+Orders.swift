@@ -109,6 +109,11 @@ extension Ingest {
     }
 
     private nonisolated func commit(_ transaction: StoreTransaction) async {
+        if let journal = store as? any JournalStore {
+            let inherited = transaction.batches.filter { copying.takeover != nil || $0.position < log.inheritedEnd }
+            // A journal that fails must not hold readings back.
+            try? await InheritedImports.note(inherited.map(\.readings), of: transaction.log, in: journal)
+        }
         do {
             let row = try await store.commit(transaction)
             NodeMetrics.stored.increment(by: transaction.readingsCount)

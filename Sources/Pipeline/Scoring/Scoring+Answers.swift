@@ -87,7 +87,7 @@ extension Scoring {
 
     package distributed func adopt(_ call: DetectorCall) async throws -> FeedbackReply {
         let slot = Int(Slot(of: call.series.device).number)
-        guard slots[slot].adopt(call.detector, for: call.series) else { return FeedbackReply(nil) }
+        guard slots[slot].adopt(call.detector, struck: call.struck, for: call.series) else { return FeedbackReply(nil) }
         noteChange(in: slot)
         _ = await settle()
         return FeedbackReply(.done)

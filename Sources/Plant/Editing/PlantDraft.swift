@@ -21,7 +21,7 @@ package struct PlantDraft: Sendable {
     /// See `PlantChange`.
     package var since: Instant
     package var reason = ""
-    var undoes: PlantChange.ID?
+    package internal(set) var undoes: PlantChange.ID?
     package var isDryRun = false
     /// Whether the edits are from a file, whose author may not know today's plant.
     var isFromFile = false

@@ -33,9 +33,7 @@ struct Inheritance {
             // Until the new sensor has stated its unit, its announcement must be able to replace this one.
             return match.forward == nil ? NameEntry(fitting.new, field, text, isDiscovered: match.newUnit.isEmpty) : nil
         case .valid:
-            func bound(_ value: Double) -> Double { match.forward?(value) ?? value }
-            let range = ValidRange(text).flatMap { ValidRange(low: bound($0.low), high: bound($0.high)) }
-            return range.map { NameEntry(fitting.new, field, $0.text) }
+            return ValidRange(text)?.converted(match.forward).map { NameEntry(fitting.new, field, $0.text) }
         case .formula: return Formula(text).flatMap(formula).map { NameEntry(fitting.new, field, $0.text) }
         default: return NameEntry(fitting.new, field, text)
         }

@@ -7,10 +7,6 @@ package enum SeriesCourse {
         package let range: Range<Instant>
         /// What brings its values into the unit of today's series, in this order.
         package let conversions: [UnitConversion]
-
-        package func part(_ range: Range<Instant>) -> Stretch {
-            Stretch(series: series, range: range, conversions: conversions)
-        }
     }
 
     /// - Parameter first: Gives the time of a stored series' first reading in a range.

@@ -3,6 +3,24 @@ package import Telemetry
 
 /// The changes of the limits of a log, since its start.
 package struct LimitChanges {
+    package struct Edit: Sendable {
+        package let id: String
+        /// Nil where there was no limit, or none for the log's series.
+        package let old: AlarmLimit?
+        package let new: AlarmLimit?
+        package let since: Instant
+        package let remark: Alarm.Remark
+    }
+
+    package struct Row: Sendable {
+        package let time: Instant
+        /// In English, as in the audit.
+        package let reason: String
+        package var device: DeviceID?
+        /// Nil for a change of an earlier release, which has left only the words.
+        package var edit: Edit?
+    }
+
     private let past: PastLimits
     private let span: Range<Instant>
     private var covering: Set<AlarmLimit> = []
@@ -26,7 +44,7 @@ package struct LimitChanges {
     /// - Parameters:
     ///   - audit: Newest first. Only it has what earlier releases have changed, and by whom.
     ///   - isWhole: Whether the log is of the whole plant, and so may name any limit.
-    package func rows(audit: [AuditRow], isWhole: Bool) -> [AuditRow] {
+    package func rows(audit: [AuditRow], isWhole: Bool) -> [Row] {
         var unmatched = Dictionary(past.edits.map { ($0.edit.limitWords(by: $0.change.by), 1) }, uniquingKeysWith: +)
         let ids = Set(covering.map(\.id))
         let earlier = audit.filter { row in
@@ -36,7 +54,7 @@ package struct LimitChanges {
             return false
         }
         var known: Set<AlarmLimit?> = []
-        let rows = past.edits.compactMap { change, edit, today -> AuditRow? in
+        let rows = past.edits.compactMap { change, edit, today -> Row? in
             let (old, new) = (AlarmLimit(edit.key, today.old), AlarmLimit(edit.key, today.new))
             let covers = [old, new].map { $0.map(covering.contains) ?? false }
             known.insert(old)
@@ -49,18 +67,22 @@ package struct LimitChanges {
             let (words, unsigned) = (edit.limitWords(by: change.by), edit.limitWords(by: ""))
             // The list has taken this change over from an earlier release, whose own row names the author.
             if unmatched[words] != 0, earlier.contains(where: { $0.reason.hasSuffix(unsigned) }) { return nil }
-            var reason =
-                new.map(everCovering.contains) ?? true
-                ? words : "\(change.by): limit \(edit.key.subject) no longer applies here"
+            let isHere = new.map(everCovering.contains) ?? true
+            var reason = isHere ? words : "\(change.by): limit \(edit.key.subject) no longer applies here"
             if change.since < change.at {
                 reason +=
                     "; dated back to \(change.since): \(change.reason)"
                     + (old.map { "; before\($0.told(by: ""))" } ?? "")
             }
-            return AuditRow(
-                time: change.at, job: AuditRow.operatorJob, device: nil, decision: .limit, reason: reason, token: nil)
+            let remark = Alarm.Remark(by: change.by, at: change.at, note: change.since < change.at ? change.reason : "")
+            let shown = Edit(
+                id: edit.key.subject, old: old.flatMap { everCovering.contains($0) ? $0 : nil },
+                new: isHere ? new : nil,
+                since: change.since, remark: remark)
+            return Row(time: change.at, reason: reason, edit: shown)
         }
-        return (earlier.reversed() + rows).sorted { $0.time < $1.time }
+        let released = earlier.reversed().map { Row(time: $0.time, reason: $0.reason, device: $0.device) }
+        return (released + rows).sorted { $0.time < $1.time }
     }
 
     /// A sentence of an earlier release does not say what a removed limit has covered, so all removals count.

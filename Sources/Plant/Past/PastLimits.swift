@@ -7,6 +7,8 @@ package struct PastLimits: Sendable {
     private static let sitting = CalendarUnit.hour.length
 
     private typealias Version = (limit: AlarmLimit, span: Range<Instant>)
+    /// From when on a limit that names a reused sensor stays with that fitting's heir, or means the sensor itself.
+    private typealias Turn = (since: Instant, fitting: FactKey, isKept: Bool)
 
     private let plant: PlantState
     private var fittings: Fittings { plant.names.fittings }
@@ -14,6 +16,8 @@ package struct PastLimits: Sendable {
     /// The versions that begin without an edit. No line would tell of it if one reached back.
     private var unlisted: Set<Int> = []
     private var index = SelectorIndex<Int>()
+    /// By the ids of the limits, oldest first.
+    private let turns: [String: [Turn]]
     /// Oldest first. `today` is the edit with today's paths.
     let edits: [(change: PlantChange, edit: PlantChange.Edit, today: PlantChange.Edit)]
 
@@ -26,7 +30,7 @@ package struct PastLimits: Sendable {
         edits = changes.flatMap { change in
             change.edits.filter { $0.key.kind == AlarmLimit.kind }.map { (change, $0, history.today($0, of: change)) }
         }
-        let releases = Self.releases(in: changes)
+        turns = Self.turns(in: changes)
         let byKey = Dictionary(grouping: edits, by: \.edit.key)
         for key in keys {
             let own = byKey[key] ?? []
@@ -40,7 +44,8 @@ package struct PastLimits: Sendable {
             for (span, value) in timeline.spans + replaced.map({ (never, $0) })
             where value[ReleasedFittings.original] == nil {
                 guard let limit = AlarmLimit(key, value) else { continue }
-                let cuts = Set(releases[limit.id, default: []].filter(span.contains) + [span.lowerBound]).sorted()
+                let cuts = Set(turns[limit.id, default: []].map(\.since).filter(span.contains) + [span.lowerBound])
+                    .sorted()
                 for (from, to) in zip(cuts, cuts.dropFirst() + [span.upperBound]) {
                     if from > span.lowerBound { unlisted.insert(versions.count) }
                     index.add(versions.count, for: limit.selector)
@@ -50,16 +55,25 @@ package struct PastLimits: Sendable {
         }
     }
 
-    /// When each limit was set again for a reused sensor. With the same words, it then meant the sensor's new place.
-    private static func releases(in changes: [PlantChange]) -> [String: [Instant]] {
-        var times: [String: [Instant]] = [:]
+    /// A limit that is set again for a reused sensor means its new place, even in the same words. An undo gives it back.
+    private static func turns(in changes: [PlantChange]) -> [String: [Turn]] {
+        var turns: [String: [Turn]] = [:]
         for change in changes {
             for edit in change.edits where edit.key.kind == FittingRecord.kind {
-                let kept = [edit.old, edit.new].map { FittingRecord(edit.key, $0)?.fitting.keptLimits ?? [] }
-                for id in kept[0].subtracting(kept[1]) { times[id, default: []].append(change.since) }
+                guard let old = FittingRecord(edit.key, edit.old)?.fitting, old.reused != nil else { continue }
+                let kept = FittingRecord(edit.key, edit.new)?.fitting.keptLimits ?? []
+                for id in old.keptLimits.symmetricDifference(kept) {
+                    turns[id, default: []].append((change.since, edit.key, kept.contains(id)))
+                }
             }
         }
-        return times
+        return turns
+    }
+
+    private func wasKept(_ id: String, by fitting: Fitting, at time: Instant) -> Bool {
+        let own = turns[id, default: []].filter { $0.fitting == fitting.key }
+        return time < fitting.reused ?? .distantPast
+            || own.last { $0.since <= time }?.isKept ?? own.first.map { !$0.isKept } ?? fitting.keptLimits.contains(id)
     }
 
     /// The limits that have ever covered a posting, the gravest first.
@@ -123,7 +137,7 @@ package struct PastLimits: Sendable {
             var then = LimitIndex([limit])
             then.places[series.device] = Place(limit.place ?? posting.home.path)
             for var fitting in known {
-                if span.lowerBound < fitting.reused ?? .distantPast { fitting.keptLimits.insert(limit.id) }
+                fitting.keptLimits = wasKept(limit.id, by: fitting, at: span.lowerBound) ? [limit.id] : []
                 then.fittings.add(fitting)
             }
             found[number] = then.limits(of: series, isForRecord: true).first.map { ($0, span) }

@@ -27,7 +27,7 @@ package struct Posting: Sendable {
         return from..<(changes.first { $0 > span.lowerBound } ?? .distantFuture)
     }
 
-    package var validRanges: [(from: Instant, range: ValidRange?)] {
+    package var validRanges: ErrorSieve.Ranges {
         (timelines[.valid(series.metric)]?.steps ?? []).map {
             ($0.from <= namedAt ? .distantPast : $0.from, ValidRange($0.value))
         }
@@ -38,7 +38,7 @@ package struct Posting: Sendable {
         timelines.keys.map { NameEntry(series.device, $0, text($0, at: time) ?? "") }
     }
 
-    private func text(_ field: NameField, at time: Instant) -> String? {
+    func text(_ field: NameField, at time: Instant) -> String? {
         timelines[field].map { $0[max(time, namedAt)] }.flatMap { $0.isEmpty ? nil : $0 }
     }
 

@@ -94,10 +94,16 @@ package struct DraftLosses: Sendable {
 
     /// - Returns: nil if the series can lose something that its like do not.
     private func passage(of series: Series, isMuted: Bool) -> Passage? {
-        guard withdrawn == nil, borrowed.isEmpty, before.formula(of: series) == nil,
+        guard withdrawn == nil, borrowed.isEmpty, before.formula(of: series) == nil, !endsWait(for: series),
             let old = before.likeness(of: series), let new = after.likeness(of: series)
         else { return nil }
         return Passage(old: old, new: new, isMuted: isMuted)
+    }
+
+    private func endsWait(for series: Series) -> Bool {
+        after.plant.names.roles.holding(of: series) == .untilChange
+            && edited.contains(NameEntry(series.device, .holdsFor(series.metric), "").key)
+            && before.plant.names.roles.holding(of: series) != .untilChange
     }
 
     /// - Parameter isMuted: Whether the draft mutes the series without an end.
@@ -123,7 +129,10 @@ package struct DraftLosses: Sendable {
             let muted = former.filter { $0.hearer != .page }.subtracting(loss.cover)
             (loss.cover, loss.intended) = (loss.cover.union(muted), loss.intended.union(muted))
         }
-        return loss.cover.isEmpty && loss.handedOver.isEmpty ? [] : [loss]
+        if endsWait(for: series), loss.cover.isEmpty, loss.handedOver.isEmpty {
+            loss.unawaited = former.parts.first?.watch.limit
+        }
+        return loss.cover.isEmpty && loss.handedOver.isEmpty && loss.unawaited == nil ? [] : [loss]
     }
 
     /// What the old sensor lacks of the watches that an undo takes from the new one; nil if no sensor gets them back.
@@ -169,9 +178,9 @@ extension NameField {
     func canEndWatches(from old: FactValue, to new: FactValue) -> Bool {
         guard old.isRemoved else { return true }
         return switch self {
-        case .name, .place, .label, .metricName, .unit, .sentUnit, .state, .source, .alias, .fixedTime, .holdsFor,
-            .measures:
+        case .name, .place, .label, .metricName, .unit, .sentUnit, .state, .source, .alias, .fixedTime, .measures:
             false
+        case .holdsFor: new["text"].flatMap { Holding($0) } == .untilChange
         case .role, .presetRole: new["text"] == SeriesRole.dropped.rawValue
         case .valid, .roleRule, .formula, .predecessor, .successor: true
         }

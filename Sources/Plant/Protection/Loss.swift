@@ -10,6 +10,8 @@ package struct Loss: Sendable {
             case noLimit = "no_limit"
             case idleLimit = "idle_limit"
             case nobody
+            /// The limit stays, but the series' own silence is no alarm any more.
+            case noSilence = "no_silence"
         }
 
         package let what: What
@@ -29,6 +31,8 @@ package struct Loss: Sendable {
     var intended = Cover()
     /// The watches that a replacement must take over. Only its readings will show whether it does.
     var handedOver = Cover()
+    /// The limit of a series whose value is now to hold for as long as its device lives.
+    var unawaited: String?
 
     init(_ series: Series, _ cover: Cover, isUnfed: Bool) {
         (origin, self.series, self.cover, self.isUnfed) = (series, series, cover, isUnfed)
@@ -37,7 +41,7 @@ package struct Loss: Sendable {
     /// The same loss of another series. Neither may have fittings.
     func repeated(for other: Series) -> Loss {
         var loss = Loss(other, cover, isUnfed: isUnfed)
-        loss.intended = intended
+        (loss.intended, loss.unawaited) = (intended, unawaited)
         return loss
     }
 
@@ -58,7 +62,7 @@ package struct Loss: Sendable {
             }
             if cut != cuts.last { cuts.append(cut) }
         }
-        return cuts
+        return cuts + (unawaited.map { [Cut(what: .noSilence, limit: $0)] } ?? [])
     }
 }
 
@@ -70,7 +74,7 @@ extension [Loss] {
         var (listed, count, counts) = ([(series: Series, cut: Loss.Cut)](), 0, Memo<Cover, Int>())
         for loss in self where isWanted(loss.origin.device) {
             if count < listedMax { listed += loss.cuts.prefix(listedMax - count).map { (loss.origin, $0) } }
-            count += counts(loss.cover) { loss.cuts.count }
+            count += loss.unawaited == nil ? counts(loss.cover) { loss.cuts.count } : loss.cuts.count
         }
         return (listed, count)
     }

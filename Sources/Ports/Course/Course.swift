@@ -16,6 +16,8 @@ package struct Course: Sendable {
 
     /// How many microseconds before a range its readings must begin.
     package static let margin = 2 * CalendarUnit.day.length
+    /// The most gaps that a log or an answer lists of one series.
+    package static let gapsMax = 1_000
     /// A pause is a gap if it is longer than these microseconds, and than so many usual pauses.
     package static let gapMin: Int64 = 300_000_000
     private static let gapTimes: Int64 = 3
@@ -112,6 +114,11 @@ struct TimeMean: Hashable, Sendable {
         return length > 0 ? min(max(scaledSum / length / SpanDigest.scale, low), high) : high
     }
 
+    mutating func add(_ other: TimeMean) {
+        (low, high) = (min(low, other.low), max(high, other.high))
+        (scaledSum, length) = (scaledSum + other.scaledSum, length + other.length)
+    }
+
     /// Takes the part of a stay that counts for a period.
     mutating func add(_ stay: Course.Stay, in period: Range<Instant>) {
         let (value, microseconds) = (stay.value, (stay.isSample ? stay.span : stay.span.clamped(to: period)).length)
@@ -125,4 +132,9 @@ struct TimeMean: Hashable, Sendable {
 extension Range<Instant> {
     /// In microseconds.
     package var length: Int64 { upperBound.microseconds(since: lowerBound) }
+
+    /// The shortest range that has both.
+    package func joined(with other: Self) -> Self {
+        Swift.min(lowerBound, other.lowerBound)..<Swift.max(upperBound, other.upperBound)
+    }
 }

@@ -22,8 +22,7 @@ package struct DayLog: ReadingSink {
     /// What held for a series, besides its readings.
     package struct Terms: Sendable {
         package var limits: [DatedLimit] = []
-        /// Each with the time from which it held, oldest first.
-        package var validRanges: [(from: Instant, range: ValidRange?)] = []
+        package var validRanges: ErrorSieve.Ranges = []
         package var errorCodes: [Double] = []
         package var course = Course()
         /// An earlier value was measured elsewhere or in another unit, and does not hold on.
@@ -48,7 +47,6 @@ package struct DayLog: ReadingSink {
     package var isOverfull: Bool { false }
 
     private var sieve: ErrorSieve
-    private var rangesTaken = 0
     private var course: Course
     private var search: Excursions
     /// No value in this range breaks a limit, unless it is a word.
@@ -56,15 +54,13 @@ package struct DayLog: ReadingSink {
     /// No earlier day has a part of the next stay.
     private var today = 0
 
-    private static let gapsMax = 1_000
-
     /// - Parameter days: In order, without holes.
     package init(days: [Range<Instant>], _ terms: Terms, meter: Meter? = nil) {
         let limits = terms.limits.map(\.limit)
         self.days = days.map { Day(span: $0, beyond: limits.map { _ in 0 }) }
         range = (days.first?.lowerBound ?? .epoch)..<(days.last?.upperBound ?? .epoch)
         (self.terms, self.meter, course, window) = (terms, meter, terms.course, range)
-        (sieve, search) = (ErrorSieve(valid: nil, codes: terms.errorCodes), Excursions(in: range))
+        (sieve, search) = (ErrorSieve(ranges: terms.validRanges, codes: terms.errorCodes), Excursions(in: range))
         safe =
             limits.contains { !$0.states.isEmpty }
             ? (.infinity, -.infinity)
@@ -72,7 +68,7 @@ package struct DayLog: ReadingSink {
     }
 
     /// Whether it has too many gaps or excursions to list all.
-    package var isCut: Bool { search.isCut || gaps.count >= Self.gapsMax }
+    package var isCut: Bool { search.isCut || gaps.count >= Course.gapsMax }
 
     /// The range, and the time after it in which a limit's delay can run out.
     package var reach: Range<Instant> {
@@ -80,11 +76,8 @@ package struct DayLog: ReadingSink {
     }
 
     package mutating func add(_ value: Double, at time: Instant) {
-        while rangesTaken < terms.validRanges.count, terms.validRanges[rangesTaken].from <= time {
-            (sieve.valid, rangesTaken) = (terms.validRanges[rangesTaken].range, rangesTaken + 1)
-        }
         let isWord = StateWord.isCode(value)
-        guard isWord || !sieve.isError(value) else {
+        guard isWord || !sieve.isError(value, at: time) else {
             course.takeError(at: time)
             return errorsCount += range.contains(time) ? 1 : 0
         }
@@ -141,7 +134,7 @@ package struct DayLog: ReadingSink {
 
     private mutating func noteGap(_ gap: Range<Instant>) {
         guard gap.overlaps(range) else { return }
-        if gaps.count < Self.gapsMax { gaps.append(gap.clamped(to: range)) }
+        if gaps.count < Course.gapsMax { gaps.append(gap.clamped(to: range)) }
         share(gap) { $0.inGaps += $1 }
     }
 

@@ -1,17 +1,24 @@
 package import Telemetry
 
-/// Finds a sensor's errors among stored readings, by what is known of the series now. That also covers readings which were
-/// stored before the series had a valid range.
+/// Finds a sensor's errors among stored readings: its codes, and the values outside the valid range of their time.
 package struct ErrorSieve: Sendable {
-    var valid: ValidRange?
+    /// Each with the time from which it held, oldest first.
+    package typealias Ranges = [(from: Instant, range: ValidRange?)]
+
+    private var valid: ValidRange?
+    private var coming: Ranges.SubSequence
+    private var changesAt = Instant.distantPast
     private let codes: [Double]
     private var measured: Double?
 
     /// - Parameter codes: See `Usual.errorCodes`.
-    package init(valid: ValidRange?, codes: [Double]) { (self.valid, self.codes) = (valid, codes) }
+    package init(ranges: Ranges, codes: [Double]) { (coming, self.codes) = (ranges[...], codes) }
+
+    package init(valid: ValidRange?, codes: [Double]) { self.init(ranges: [(.distantPast, valid)], codes: codes) }
 
     /// Takes the values oldest first.
-    package mutating func isError(_ value: Double) -> Bool {
+    package mutating func isError(_ value: Double, at time: Instant) -> Bool {
+        if time >= changesAt { advance(to: time) }
         if valid?.contains(value) == false, !StateWord.isCode(value) { return true }
         if measured.map({ ErrorCode.isLeap(to: value, from: $0) }) ?? true, codes.contains(value) { return true }
         measured = value
@@ -20,10 +27,15 @@ package struct ErrorSieve: Sendable {
 
     /// Takes a whole span if none of its values can be an error.
     mutating func pass(_ span: SpanDigest) -> Bool {
-        guard valid.map({ $0.contains(span.low) && $0.contains(span.high) }) ?? true,
+        guard span.end < changesAt, valid.map({ $0.contains(span.low) && $0.contains(span.high) }) ?? true,
             !codes.contains(where: { span.low <= $0 && $0 <= span.high })
         else { return false }
         measured = span.last
         return true
+    }
+
+    private mutating func advance(to time: Instant) {
+        while let next = coming.first, next.from <= time { valid = coming.removeFirst().range }
+        changesAt = coming.first?.from ?? .distantFuture
     }
 }

@@ -8,6 +8,8 @@ struct LeapSieve: Sendable {
         var length = 0.0
         var readings = 0
         var rises = 0
+        /// The highest rate between two readings.
+        var peak = 0.0
 
         /// The use per microsecond.
         var rate: Double { length > 0 ? amount / length : 0 }
@@ -15,6 +17,7 @@ struct LeapSieve: Sendable {
         mutating func add(_ rise: Rise, over microseconds: Int64) {
             (amount, length) = (amount + rise.amount, length + Double(microseconds))
             (readings, rises) = (readings + rise.readings, rises + rise.rises)
+            if rise.amount > peak * Double(microseconds), microseconds > 0 { peak = rise.amount / Double(microseconds) }
         }
     }
 
@@ -24,6 +27,10 @@ struct LeapSieve: Sendable {
         let needed: Double
         let before: (rate: Double, rises: Int)
         var after = Sum()
+        /// Whether a later suspect was left out of `after`. One further leap explains nothing, but more are a new way of use.
+        var hasTwin = false
+        /// Whether it has helped to explain an earlier one.
+        var isExplained = false
     }
 
     private static let day = CalendarUnit.day.length
@@ -36,6 +43,8 @@ struct LeapSieve: Sendable {
     /// With fewer rises among them, nothing is known to be usual.
     private static let risesMin = 20
     private static let suspectsMax = 8
+    /// A meter that seems reset is another one if it has since counted at this multiple of the highest rate.
+    private static let resetTimes = 2.0
 
     /// The last days of UTC that had readings, and the present one.
     private var days: [Sum] = []
@@ -54,26 +63,40 @@ struct LeapSieve: Sendable {
     mutating func take(_ rise: Rise, _ sure: inout [Rise]) {
         let end = rise.span.upperBound
         let length = end.microseconds(since: exchange(&reached, with: end) ?? rise.span.lowerBound)
-        for index in suspects.indices { suspects[index].after.add(rise, over: length) }
-        while let after = suspects.first?.after, after.length >= Double(Self.day), after.readings >= Self.readingsAfter
-        {
-            sure.append(Self.judge(suspects.removeFirst()))
-        }
         let still = Double(end.microseconds(since: movedAt ?? rise.span.lowerBound))
-        let needed = rise.amount / max(Double(Self.daysMin) * Double(Self.day), Self.times * still)
+        var needed = rise.amount / max(Double(Self.daysMin) * Double(Self.day), Self.times * still)
+        if isOfOtherMeter(rise) { needed = max(needed, rise.amount / (Self.resetTimes * Double(max(1, length)))) }
         if rise.amount > 0 || movedAt == nil { movedAt = end }
         let goesOn = suspects.last.map {
-            $0.after.readings <= Self.readingsAfter && rise.amount <= Self.times * $0.rise.amount
+            $0.after.readings < Self.readingsAfter && rise.amount <= Self.times * $0.rise.amount
         }
-        guard needed > rate, goesOn != true, rate > 0 || suspects.isEmpty, suspects.count < Self.suspectsMax else {
-            remember(rise, over: length)
-            return sure.append(rise)
+        let isSuspect =
+            needed > rate && goesOn != true && (rate > 0 || suspects.isEmpty) && suspects.count < Self.suspectsMax
+        for index in suspects.indices {
+            var counted = rise
+            if isSuspect, !exchange(&suspects[index].hasTwin, with: true) { counted.amount = 0 }
+            suspects[index].after.add(counted, over: length)
         }
-        let rises = days.reduce(today.sum.rises) { $0 + $1.rises }
-        suspects.append(Suspect(rise: rise, needed: needed, before: (rate, rises)))
+        if isSuspect {
+            let rises = days.reduce(today.sum.rises) { $0 + $1.rises }
+            suspects.append(Suspect(rise: rise, needed: needed, before: (rate, rises)))
+        }
+        while let after = suspects.first?.after, after.length >= Double(Self.day), after.readings >= Self.readingsAfter
+        {
+            sure.append(judgeFirst())
+        }
+        guard !isSuspect else { return }
+        remember(rise, over: length)
+        sure.append(rise)
     }
 
-    mutating func finish(_ sure: inout [Rise]) { sure += exchange(&suspects, with: []).map(Self.judge) }
+    mutating func finish(_ sure: inout [Rise]) { while !suspects.isEmpty { sure.append(judgeFirst()) } }
+
+    private func isOfOtherMeter(_ rise: Rise) -> Bool {
+        guard rise.kind == .reset, rise.isUnsure else { return false }
+        return rise.amount > Self.resetTimes * days.reduce(today.sum.peak) { max($0, $1.peak) }
+            * Double(rise.span.length)
+    }
 
     private mutating func remember(_ rise: Rise, over length: Int64) {
         if case let number = rise.span.upperBound.microseconds / Self.day, number != today.number {
@@ -86,8 +109,15 @@ struct LeapSieve: Sendable {
         today.sum.add(rise, over: length)
     }
 
-    private static func judge(_ suspect: Suspect) -> Rise {
-        guard suspect.needed > suspect.after.rate, suspect.before.rises + suspect.after.rises >= risesMin else {
+    private mutating func judgeFirst() -> Rise {
+        let suspect = suspects.removeFirst()
+        guard suspect.needed > suspect.after.rate else {
+            for index in suspects.indices where suspects[index].rise.amount <= Self.times * suspect.rise.amount {
+                suspects[index].isExplained = true
+            }
+            return suspect.rise
+        }
+        guard !suspect.isExplained, suspect.before.rises + suspect.after.rises >= Self.risesMin else {
             return suspect.rise
         }
         var rise = suspect.rise

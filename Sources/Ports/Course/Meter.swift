@@ -9,6 +9,23 @@ package struct Use: Hashable, Sendable {
     package fileprivate(set) var leap = 0.0
 
     package init() {}
+
+    func converted(_ conversion: UnitConversion) -> Use {
+        var new = self
+        (new.amount, new.leap) = (
+            max(conversion.distance(amount), -.greatestFiniteMagnitude), conversion.distance(leap)
+        )
+        return new
+    }
+
+    func adding(_ other: Use) -> Use {
+        var sum = self
+        sum.amount = min(max(amount + other.amount, -.greatestFiniteMagnitude), .greatestFiniteMagnitude)
+        (sum.leap, sum.isEstimated) = (
+            min(leap + other.leap, .greatestFiniteMagnitude), isEstimated || other.isEstimated
+        )
+        return sum
+    }
 }
 
 /// Gives each period of a range its use, whatever the series measures (docs/develop/decisions/0074).
@@ -151,7 +168,9 @@ extension Usual {
     package func errorCodes(of measure: Measure?) -> [Double] { measure ?? .total == .total ? errorCodes : [] }
 
     /// What a person has set, or else what the detector has found.
-    package func measure(of metric: Metric, in names: DeviceNames) -> Measure? {
-        names.text(.measures(metric)).flatMap(Measure.init) ?? (isCounter ? .total : nil)
-    }
+    package func measure(set: Measure?) -> Measure? { set ?? (isCounter ? .total : nil) }
+}
+
+extension DeviceNames {
+    package func measure(of metric: Metric) -> Measure? { text(.measures(metric)).flatMap(Measure.init) }
 }

@@ -3,7 +3,7 @@ package import Telemetry
 /// Takes the stored readings of one series, oldest first.
 package protocol ReadingSink: Sendable {
     /// The times whose readings a store is to give next.
-    var window: Range<Instant> { get }
+    var window: Range<Instant> { get set }
     /// Whether further readings are of no use.
     var isOverfull: Bool { get }
 
@@ -21,6 +21,16 @@ package enum ReadingSearch {
     /// A series with so many readings in a day needs no search.
     private static let denseCount = 20
     private static let leadOut = 8
+
+    /// A series that the store never saw has no readings.
+    package static func known<Failure>(_ page: () async throws(Failure) -> [HistoryPoint]) async throws(Failure)
+        -> [HistoryPoint]
+    {
+        do { return try await page() } catch {
+            guard (error as? StoreError)?.code == .unknownSeries else { throw error }
+            return []
+        }
+    }
 
     /// The last readings before a time. It bisects how far back they begin.
     package static func points<Failure>(of series: Series, before time: Instant, in page: Page<Failure>)

@@ -38,8 +38,6 @@ struct Register: Sendable {
     private static let doubtedFor = 3 * CalendarUnit.day.length
     /// A known meter's fall is in doubt for so many steps, as when one phase of a sum is missing for hours.
     private static let fallStepsMax = 1_500
-    /// A counter was reset if it drops below this part of its value.
-    private static let resetPart = 0.25
     /// A counter that drops by less than this part has only dipped, and rises again once it is past its old value.
     private static let dipPart = 1e-3
 
@@ -102,11 +100,12 @@ struct Register: Sendable {
 
     private mutating func rise(from last: (time: Instant, value: Double), to value: Double, at time: Instant) -> Rise {
         let (span, step) = (last.time..<max(last.time, time), min(value - last.value, .greatestFiniteMagnitude))
-        guard step < -Self.dipPart * abs(last.value) else {
+        guard let drop = TotalDrop(from: last.value, to: value, rounding: Self.dipPart * abs(last.value)), drop != .dip
+        else {
             if step > 0 { lastRise = step } else { total = (time, last.value) }
             return Rise(span: span, amount: max(0, step), rises: step > 0 ? 1 : 0)
         }
-        let isReset = value >= 0 && value < Self.resetPart * last.value
+        let isReset = drop == .reset
         return Rise(
             span: span, amount: isReset ? value : 0, kind: isReset ? .reset : .fall, rises: 0,
             isUnsure: value > Self.doubtTimes * lastRise)

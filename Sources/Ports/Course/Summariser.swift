@@ -10,6 +10,8 @@ package struct PeriodSummary: Hashable, Sendable {
     package private(set) var last: Double
     /// Nil unless the series is a meter.
     package fileprivate(set) var use: Use?
+    /// The unit of all figures but `use`, if that is not today's.
+    package private(set) var formerUnit: String?
     fileprivate var overTime = TimeMean()
     private var scaledSum = 0.0
 
@@ -30,6 +32,29 @@ package struct PeriodSummary: Hashable, Sendable {
         (count, low, high, last) = (count + span.count, min(low, span.low), max(high, span.high), span.last)
         scaledSum += span.scaledSum
     }
+
+    /// Marks the figures as being in a former unit, and brings the use into today's.
+    func measured(in unit: String, _ conversion: UnitConversion?) -> PeriodSummary {
+        var new = self
+        (new.formerUnit, new.use) = (unit, conversion.flatMap { use?.converted($0) } ?? use)
+        return new
+    }
+
+    /// Joins two parts of one period. Readings in an earlier unit count only for the use.
+    func followed(by later: PeriodSummary) -> PeriodSummary {
+        var whole = later
+        if count > 0, formerUnit == later.formerUnit || later.count == 0 {
+            whole = self
+            if later.count > 0 {
+                (whole.count, whole.last) = (count + later.count, later.last)
+                (whole.low, whole.high) = (min(low, later.low), max(high, later.high))
+                whole.scaledSum += later.scaledSum
+                whole.overTime.add(later.overTime)
+            }
+        }
+        whole.use = use.map { $0.adding(later.use ?? Use()) } ?? later.use
+        return whole
+    }
 }
 
 /// Sums up a series by periods in one pass. It leaves out states, a sensor's errors, and periods without readings or use.
@@ -37,8 +62,12 @@ package struct Summariser: ReadingSink {
     package private(set) var periods: [PeriodSummary] = []
     /// The number of states and errors in the range.
     package private(set) var leftOut = 0
+    /// The first times in the range for which no value held. The time before the first reading is none.
+    package private(set) var gaps: [Range<Instant>] = []
     package let range: Range<Instant>
     package var window: Range<Instant>
+    /// A total from this time on is in another unit.
+    var unitEnd = Instant.distantFuture
     /// What brings the readings of the window into the unit of the series.
     package var conversions: [UnitConversion] = []
     package private(set) var meter: Meter
@@ -66,7 +95,7 @@ package struct Summariser: ReadingSink {
         let value = conversions.isEmpty ? value : conversions.reduce(value) { $1.reading($0) }
         if StateWord.isCode(value) {
             if let stay = course.take(value, at: time) { take(stay) }
-        } else if sieve.isError(value) {
+        } else if sieve.isError(value, at: time) {
             course.takeError(at: time)
         } else {
             if advance(to: value, at: time) { periods[periods.count - 1].add(value) }
@@ -93,18 +122,6 @@ package struct Summariser: ReadingSink {
         return true
     }
 
-    /// Adds the window's readings from pages that each follow a given point. An empty page is the last.
-    package mutating func add<Failure>(
-        pages: (HistoryPoint?) async throws(Failure) -> [HistoryPoint]
-    ) async throws(Failure) {
-        var last: HistoryPoint?
-        repeat {
-            let page = try await pages(last)
-            for point in page { add(point.value, at: point.time) }
-            last = page.last
-        } while last != nil && !isOverfull && !Task.isCancelled
-    }
-
     /// Accounts for the time after the last reading, and gives the periods their use. One without readings shows the last value.
     package mutating func finish(at now: Instant) {
         let stay = course.finish(at: now)
@@ -127,7 +144,7 @@ package struct Summariser: ReadingSink {
             periods.append(PeriodSummary(unit.period(around: time, on: clock), first: value))
         }
         if let stay = course.take(value, at: time) { take(stay) }
-        meter.take(value, at: time)
+        if time < unitEnd { meter.take(value, at: time) }
         return range.contains(time)
     }
 
@@ -138,6 +155,9 @@ package struct Summariser: ReadingSink {
 
     /// Only the last two periods can have a part of it.
     private mutating func weigh(_ stay: Course.Stay) {
+        if stay.span.upperBound < stay.next, stay.gap.overlaps(range), gaps.count < Course.gapsMax {
+            gaps.append(stay.gap.clamped(to: range))
+        }
         for index in max(0, periods.count - 2)..<periods.count {
             periods[index].overTime.add(stay, in: periods[index].span.clamped(to: range))
         }

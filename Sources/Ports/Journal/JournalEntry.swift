@@ -9,8 +9,10 @@ package struct JournalEntry: Hashable, Sendable {
         case strike
         /// For a whole device, `link` is its id, and `place` is where it was.
         case deletion
-        /// One part of a file. `body` lists its devices.
+        /// Readings of the past have arrived. `body` has the `importedSpans`.
         case `import`
+        /// The pruner has dropped the readings of the span, for their age or for room.
+        case retention
         /// `link` is the digest of a signed log, and `body` the log. Only a query by id reads that.
         case signature
         /// The alarms of a device or a place are not sent during the span.
@@ -19,6 +21,12 @@ package struct JournalEntry: Hashable, Sendable {
         case replacement
         /// `text` is the name of a chart, and `link` its address on the page.
         case view
+
+        /// The kinds that Starling writes when readings come or go. They have room of their own, which no notes use up.
+        package static let traces: Set<Kind> = [.deletion, .import, .retention]
+
+        /// Whether an entry with the id of a stored one widens that.
+        package var widens: Bool { self == .note || Self.traces.contains(self) }
     }
 
     /// The number and the extremes of the readings that an entry concerns.
@@ -49,16 +57,36 @@ package struct JournalEntry: Hashable, Sendable {
     /// Who took the entry back. It stays on record.
     package var withdrawal: Alarm.Remark?
 
-    /// For a strike, the `StruckTimes`. Without them it covers its whole span.
+    /// For a strike, the `StruckReadings`. Without them it covers its whole span.
     package var body: [UInt8] = []
 
-    package var importedDevices: [DeviceID] {
-        get { body.split(separator: 0).map { DeviceID(unchecked: String(decoding: $0, as: UTF8.self)) } }
-        set { body = newValue.flatMap { Array($0.text.utf8) + [0] } }
+    /// The times of each device's imported readings.
+    package var importedSpans: [DeviceID: Range<Instant>] {
+        get {
+            var spans: [DeviceID: Range<Instant>] = [:]
+            try? body.withUnsafeBytes { bytes in
+                var reader = ByteReader(bytes)
+                while !reader.isAtEnd {
+                    let device = DeviceID(unchecked: try reader.readString("device", utf8CountMax: reader.remaining))
+                    let (from, to) = (try reader.readInt64(), try reader.readInt64())
+                    spans[device] = Instant(microseconds: from)..<Instant(microseconds: max(from, to))
+                }
+            }
+            return spans
+        }
+        set {
+            var writer = ByteWriter()
+            for (device, span) in newValue.sorted(by: { $0.key < $1.key }) {
+                writer.write(string: device.text)
+                for time in [span.lowerBound, span.upperBound] { writer.write(time.microseconds) }
+            }
+            body = writer.bytes
+            span = newValue.values.reduce(newValue.values.first ?? span) { $0.joined(with: $1) }
+        }
     }
 
     package static let textBytesMax = 4_096
-    /// The most entries in a store, and in one answer.
+    /// The most traces in a store, the most other entries, and the most in one answer.
     package static let countMax = 500_000
     package static let answerMax = 10_000
     /// The microseconds between the times that a strike without a metric covers.
@@ -75,8 +103,9 @@ package struct JournalEntry: Hashable, Sendable {
 
     /// Whether this strike covers a reading of its device. A strike without a metric covers all series, but only at
     /// whole steps from its start, where a source has repeated values (docs/develop/decisions/0059).
-    package func strikes(_ other: Metric, at time: Instant) -> Bool {
-        guard span.contains(time), body.isEmpty || StruckTimes(body).contains(time) else { return false }
+    /// - Parameter value: As it is stored; nil for any.
+    package func strikes(_ other: Metric, at time: Instant, value: Double? = nil) -> Bool {
+        guard span.contains(time), body.isEmpty || StruckReadings(body).contains(value, at: time) else { return false }
         return metric.map { $0 == other } ?? time.microseconds(since: span.lowerBound).isMultiple(of: Self.strikeStep)
     }
 
@@ -128,7 +157,7 @@ package protocol JournalStore: Sendable {
     /// Latest start first.
     func journal(_ query: JournalQuery) async throws(StoreError) -> [JournalEntry]
 
-    /// A note with the id of a stored one widens its span.
+    /// See `JournalEntry.Kind.widens`.
     /// - Returns: false if the journal is full.
     func add(_ entry: JournalEntry) async throws(StoreError) -> Bool
 
@@ -141,7 +170,7 @@ package protocol JournalService: Sendable {
     func journal(_ query: JournalQuery) async throws(StoreError) -> [JournalEntry]
 
     /// Gives the entry an id and stores it. A struck series learns anew what is usual.
-    /// A note that has the id of a stored one widens its span.
+    /// See also `JournalEntry.Kind.widens`.
     /// - Returns: nil if the journal is full.
     func add(_ entry: JournalEntry) async throws(StoreError) -> JournalEntry?
 

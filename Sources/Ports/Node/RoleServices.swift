@@ -58,6 +58,12 @@ package protocol ArchiveService: Sendable {
         of series: Series, from: Instant, to: Instant, after: HistoryPoint?, limit: Int
     ) async throws(StoreError) -> [HistoryPoint]
 
+    /// What a strike of the history in this range covers.
+    func struck(_ series: Series, in range: Range<Instant>) async throws(StoreError) -> StruckReadings
+
+    /// The settings that held for each part of the history.
+    func settings(of series: Series) async throws(StoreError) -> PointHistory
+
     /// See `ReadingStore.summarise`.
     func summarise(_ series: Series, with summariser: Summariser) async throws(StoreError) -> Summariser
 

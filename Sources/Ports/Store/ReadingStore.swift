@@ -152,15 +152,6 @@ extension ReadingStore {
         of series: Series, from: Instant, to: Instant, points: Int
     ) async throws(StoreError) -> [HistoryPoint]? { nil }
 
-    package func summarise(_ series: Series, with summariser: Summariser) async throws(StoreError) -> Summariser {
-        var summariser = summariser
-        let (range, pageMax) = (summariser.window, 10_000)
-        try await summariser.add { last throws(StoreError) in
-            try await history(of: series, from: range.lowerBound, to: range.upperBound, after: last, limit: pageMax)
-        }
-        return summariser
-    }
-
     package func delete(_ device: DeviceID) async throws(StoreError) -> Instant? {
         try await delete(device, isKnown: false)
     }

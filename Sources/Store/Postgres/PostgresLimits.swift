@@ -122,6 +122,12 @@ enum PostgresLimits {
     static let outliningPause = Duration.milliseconds(100)
     /// The time slice of one series in background outlining.
     static let outliningMicroseconds: Int64 = 500_000
+    /// For so many microseconds after a read for a report, no slice begins.
+    static let outliningRest: Int64 = 200_000
+    /// The number of new readings after which a series' past days are packed.
+    static let packedEvery: Int64 = 2_000
+    /// The days that one statement packs or reads.
+    static let packedDaysAtOnceMax = 40
 
     // MARK: TimescaleDB
 

@@ -29,7 +29,7 @@ package final class PostgresStore: ReadingStore, ModelStore, AlertStore, FaultSt
     let pruner: PostgresSession
     let reader: PostgresSession
     private let state = Mutex(State())
-    let outlines = Mutex(OutlineQueue())
+    let backlog = Mutex(CacheBacklog())
     let chunks = ChunkManager()
     let proof = StoreProof()
     /// How often the node has noticed a step back.
@@ -128,7 +128,7 @@ package final class PostgresStore: ReadingStore, ModelStore, AlertStore, FaultSt
             let isMuch = link.unsettledCommits >= PostgresLimits.commitsBeforeSettling
             if isMuch { link.unsettledCommits = 0 }
             let (counts, late) = (step.counts, step.late)
-            self.outlines.withLock { $0.note(counts, late: late, now: SystemClock().moment) }
+            self.backlog.withLock { $0.note(counts, late: late, now: SystemClock().moment) }
             return (row: row, refused: step.refused, isMuch: isMuch)
         }
         if let first = done.refused.first {
@@ -137,7 +137,7 @@ package final class PostgresStore: ReadingStore, ModelStore, AlertStore, FaultSt
                 metadata: ["count": "\(done.refused.count)", "first": "\(first.reason)"])
         }
         if done.isMuch { await settle() }
-        outlineAhead()
+        workAhead()
         return done.row
     }
 

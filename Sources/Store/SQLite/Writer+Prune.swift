@@ -86,6 +86,7 @@ extension Writer {
             }
             let dropped = SQLiteLimits.retentionRowsMax - left
             let isTold = cursor?.isTold == true
+            if dropped > 0 { try JournalTable.noteDrop(before: Instant(microseconds: cut), connection) }
             if dropped > 0, !isTold {
                 let reason = "readings of before \(Instant(microseconds: cut)) are dropped"
                 try connection.audit(.drop, job: Self.retentionJob, reason, token)

@@ -54,6 +54,11 @@ package struct UnitConversion: Hashable, Sendable {
         return abs(exact) < Self.roundedMax ? (exact * Self.stepsPerUnit).rounded() / Self.stepsPerUnit : exact
     }
 
+    /// The result is `value * scale + shift`, before its rounding.
+    package var line: (scale: Double, shift: Double) {
+        (from.scale / to.scale, from.offset * from.scale / to.scale - to.offset)
+    }
+
     /// Leaves the code of a state as it is, and gives a finite number.
     package func reading(_ value: Double) -> Double {
         StateWord.isCode(value) ? value : min(max(self(value), -.greatestFiniteMagnitude), .greatestFiniteMagnitude)

@@ -21,4 +21,8 @@ package struct ValidRange: Hashable, Sendable {
     package var text: String { "\(low) to \(high)" }
 
     package func contains(_ value: Double) -> Bool { low <= value && value <= high }
+
+    package func converted(_ conversion: UnitConversion?) -> ValidRange? {
+        conversion.map { ValidRange(low: $0(low), high: $0(high)) } ?? self
+    }
 }

@@ -101,6 +101,10 @@ extension Language {
         "The sensor {} was fitted elsewhere":
             "Der Sensor {} wurde anderswo eingebaut",
         "A limit was set or removed": "Ein Grenzwert wurde gesetzt oder entfernt",
+        " for {}": " für {}",
+        "Silent devices without a place were deleted, with their readings and alarms":
+            "Verstummte Geräte ohne Ort wurden mit ihren Messwerten und Alarmen gelöscht",
+        "It had long been silent": "Es war seit langem verstummt",
         "Corrections": "Korrekturen",
         "Time": "Zeit",
         "What": "Was",

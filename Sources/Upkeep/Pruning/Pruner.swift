@@ -200,12 +200,14 @@ package struct Pruner: Sendable {
         let reason = "not heard for \(SpanText(microseconds: rules.deleteAfter ?? 0)) while the flock listened"
         var rest = doomed[...]
         while !rest.isEmpty {
-            guard await mayAct() else { return false }
             let part = Array(rest.prefix(Self.deletedAtOnceMax))
             rest = rest.dropFirst(part.count)
+            let lines = try await flock.lines(ofDeleting: part.map(\.device))
+            guard await mayAct() else { return false }
             let tombstones = try await store.delete(part, reason: reason, token)
             counts.deleted += tombstones.count
             await flock.forget(tombstones)
+            try await flock.record(tombstones.flatMap { lines[$0.device] ?? [] })
         }
         return try await drop(&counts)
     }
@@ -265,16 +267,4 @@ package struct Pruner: Sendable {
         try await store.endRun(counts.description, waiting: nil, token)
         return .done(counts)
     }
-}
-
-/// The cluster operations that the pruner needs.
-package protocol PrunedFlock: Sendable {
-    /// Collects every member's status.
-    func report() async -> FleetReport
-    /// Has the members flush all device activity seen before the call to the store.
-    /// - Returns: the names of the members that failed.
-    /// - Parameter report: the members to ask.
-    func settle(_ report: FleetReport) async -> [String]
-    /// Has all owners drop the state of devices that were deleted from the store.
-    func forget(_ tombstones: [Tombstone]) async
 }

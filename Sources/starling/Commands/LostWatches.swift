@@ -21,6 +21,9 @@ struct LostWatches: Decodable {
     var lines: [String] {
         var lines = loses.prefix(Self.shownMax).map { cut in
             let series = "\(cut.type) of \(cut.device_name ?? cut.device_id)"
+            if cut.what == "no_silence" {
+                return "With this change, it is no alarm if \(series) stops while its device goes on."
+            }
             guard cut.what == "nobody" else { return "With this change, \(series) loses the limit \(cut.limit)." }
             let who = cut.receiver.map { "the receiver \($0)" } ?? "the fallback"
             let hours = (cut.hours ?? []).joined(separator: ", ")

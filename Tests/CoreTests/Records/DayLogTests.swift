@@ -104,9 +104,18 @@ struct DayLogTests {
         }
     }
 
-    @Test func aStrikeCoversOnlyItsOwnTimes() {
-        let own = [0, 60, 120, 180, 200, 900, 901, 902]
-        let struck = own.reduce(into: StruckTimes()) { $0.add(time($1)) }
-        #expect((-10...1_000).filter { StruckTimes(struck.bytes).contains(time($0)) } == own)
+    @Test func aStrikeCoversOnlyItsOwnReadings() {
+        let own: Readings = [(0, 5), (60, 5), (120, 5), (120, 6), (180, 6), (200, -127), (900, 5), (901, 5), (902, 5)]
+        let struck = own.reduce(into: StruckReadings()) { $0.add($1.value, shownAs: $1.value, at: time($1.second)) }
+        let all = (-10...1_000).flatMap { second in [-127.0, 5, 6].map { (second: second, value: $0) } }
+        #expect(
+            all.filter { StruckReadings(struck.bytes).contains($0.value, at: time($0.second)) }.elementsEqual(
+                own, by: ==))
+    }
+
+    @Test func aLongStrikeKeepsItsTimesWithinItsRoom() {
+        let struck = (0..<60_000).reduce(into: StruckReadings()) { $0.add(Double($1), shownAs: 0, at: time(2 * $1)) }
+        #expect(struck.bytes.count < 1_500_000 && struck.span?.contains(time(119_998)) == true)
+        #expect(struck.contains(59_000, at: time(118_000)) && !struck.contains(59_000, at: time(118_001)))
     }
 }

@@ -112,6 +112,24 @@ extension Serial {
             try node.expect("the alarm") { try node.get("/alarms").text.contains(#""value":24,"#) }
         }
 
+        @Test func aLateIntervalCountsForTheDaysUse() throws {
+            let now = Int(Date().timeIntervalSince1970)
+            let ahead = 12 - now % Self.day / Self.hour
+            let zone = "Etc/GMT\(ahead > 0 ? "-" : "+")\(abs(ahead))"
+            let node = try NodeProcess.ready(at: Nodes.place(in: TemporaryFolder(), ["--time-zone", zone]))
+            try ask(node, "POST", "/data", SetupClient.message("main", now - 4 * Self.hour, [("kwh", 0)]))
+            _ = try node.waitForLedger { $0.pending == 0 }
+            try ask(node, "PATCH", "/devices/main/metrics/kwh", #"{"measures":"interval"}"#)
+            try ask(node, "PATCH", "/devices/main/metrics/today", #"{"formula":{"operation":"day_use","of":["kwh"]}}"#)
+            for (hours, use) in [([-3, -1], 4), ([-2], 6)] {
+                let messages = hours.map { SetupClient.message("main", now + $0 * Self.hour, [("kwh", 2)]) }
+                try ask(node, "POST", "/data", "[\(messages.joined(separator: ","))]")
+                try node.expect("a use of \(use)") {
+                    try node.get("/latest?type=today&all=true").text.contains(#""value":\#(use),"#)
+                }
+            }
+        }
+
         private func check(store: String?) throws {
             var place = try Nodes.place(in: TemporaryFolder(), ["--time-zone", "Europe/Berlin"])
             if let store { place.store = store }

@@ -11,11 +11,16 @@ final class LoggingPremises: CorePremises, LoggedPremises {
         var time = Instant.epoch
         var rows: [DeviceRow] = []
         var readings: [Series: [(time: Instant, value: Double)]] = [:]
+        var strikes: [JournalEntry] = []
+        var imports = ImportLines()
 
         func devices(after _: DeviceID?, limit _: Int) -> [DeviceRow] { rows }
         func alarms(_: AlarmQuery) -> [Alarm] { [] }
-        func journal(_: JournalQuery) -> [JournalEntry] { [] }
         func audit(limit _: Int) -> [AuditRow] { [] }
+
+        func journal(_ query: JournalQuery) -> [JournalEntry] {
+            (strikes + imports.unwritten.map(\.entry)).filter(query.admits)
+        }
 
         func firstReading(of series: Series, in range: Range<Instant>) -> Instant? {
             readings[series]?.first { range.contains($0.time) }?.time
@@ -30,7 +35,12 @@ final class LoggingPremises: CorePremises, LoggedPremises {
         func fill(_ log: DayLog, from series: Series) -> DayLog { pour(series, into: log) }
 
         func pour<Sink: ReadingSink>(_ series: Series, into sink: Sink) -> Sink {
-            readings[series, default: []].reduce(into: sink) { $0.add($1.value, at: $1.time) }
+            let own = strikes.filter { $0.device == series.device }
+            return readings[series, default: []].reduce(into: sink) { sink, one in
+                if !own.contains(where: { $0.strikes(series.metric, at: one.time, value: one.value) }) {
+                    sink.add(one.value, at: one.time)
+                }
+            }
         }
     }
 
@@ -40,11 +50,16 @@ final class LoggingPremises: CorePremises, LoggedPremises {
 
     private var records = Records()
     private var total = 1_000.0
+    private var thawsCount = 0
     private var start: Instant?
 
     override func perform(_ act: Act, _ manner: Manner) async throws -> Outcome {
         start = start ?? flock.time()
-        let outcome = try await super.perform(act, manner)
+        var outcome = try await super.perform(act, manner)
+        switch act {
+        case .strike, .importHistory: outcome = .done()
+        default: break
+        }
         if case .delete(let id) = act { records.readings = records.readings.filter { $0.key.device.text != id } }
         report()
         return outcome
@@ -69,8 +84,46 @@ final class LoggingPremises: CorePremises, LoggedPremises {
             total += amount
         }
         report()
+        troubleMeter()
         flock.pass(seconds: Self.restSeconds)
         return from..<from + 2 * Self.stepSeconds
+    }
+
+    /// While nothing is used, the meter reads wrong for a moment, is exchanged, or is reset.
+    private func troubleMeter() {
+        thawsCount += 1
+        if thawsCount == 8 { total = 600 }
+        if thawsCount == 20 { total = 0 }
+        let wrong = [2: 0, 5: 99_999, 13: 0, 16: 400][thawsCount].map(Double.init)
+        for (step, value) in zip(Int64(1)..., [wrong ?? total, total]) {
+            let time = flock.time().advanced(byMicroseconds: step * Self.stepSeconds * 1_000_000)
+            records.readings[Sensor.bystander.series, default: []].append((time, value))
+        }
+    }
+
+    func strike(_ sensor: Sensor, in span: Range<Int64>) {
+        var (entry, struck) = (
+            JournalEntry(.strike, Alarm.Remark(by: "", at: flock.time(), note: "")), StruckReadings()
+        )
+        for one in records.readings[sensor.series, default: []] where span.contains(one.time.whole) {
+            struck.add(one.value, shownAs: one.value, at: one.time)
+        }
+        (entry.device, entry.metric, entry.body) = (sensor.series.device, sensor.series.metric, struck.bytes)
+        entry.span = struck.span ?? entry.span
+        records.strikes.append(entry)
+    }
+
+    func backfill(_ sensor: Sensor, _ celsius: Double, in span: Range<Int64>) {
+        let new = stride(from: span.lowerBound, through: span.upperBound, by: Int(Self.stepSeconds)).map {
+            Reading(
+                series: sensor.series, time: Instant(microseconds: $0 * 1_000_000),
+                value: sensor.value(span.contains($0) ? celsius : Sensor.usualCelsius))
+        }
+        var all = records.readings[sensor.series, default: []]
+        all += new.map { ($0.time, $0.value) }.filter { one in !all.contains { $0 == one } }
+        records.readings[sensor.series] = all.sorted { $0 < $1 }
+        let batch = ReadingBatch(receivedAt: flock.time(), readings: new).markedAsHistory()
+        records.imports.note(ImportLines.past(in: batch), by: "", at: flock.time()) { [flock] in "\(flock.time())" }
     }
 
     func log(of place: String?, on node: Int) async throws -> LogText {
@@ -78,6 +131,9 @@ final class LoggingPremises: CorePremises, LoggedPremises {
         let report = try await ReportWriter(from: records, plant: flock.nodes[node])
             .report(of: place, in: (start ?? records.time)..<records.time, on: .utc)
         var text = LogText(limitsChangedAt: report.limitChanges.map(\.time.whole))
+        text.corrections = report.entries.map {
+            LogText.Correction(isStrike: $0.kind == .strike, span: $0.span.lowerBound.whole...$0.span.upperBound.whole)
+        }
         for line in report.series {
             for one in line.log.excursions {
                 text.excursions.insert(

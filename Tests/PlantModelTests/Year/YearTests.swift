@@ -18,7 +18,7 @@ import Testing
         #expect(try await live(seeds) { LoggingPremises() }.breachesLogged >= seeds.count * Self.stepsCount / 2)
     }
 
-    /// A room goes to another shop; a limit names an awaited sensor; a limit is set again for a reused one.
+    /// A room goes to another shop; a limit names an awaited sensor; a limit is set again for a reused one, also with an undo.
     @Test(arguments: [
         [Step(.setPhone), Step(.movePlace, 591, 531, 540)],
         [Step(.enterReplacement, 467, 792, 573), Step(.setLimit, 233, 578, 20)],
@@ -26,10 +26,24 @@ import Testing
             Step(.openShop, 281, 322, 113), Step(.setLimit, 328, 352, 64), Step(.fitSpare, 428, 88, 282),
             Step(.fitSpare, 183, 740, 763), Step(.setLimit, 40, 803, 99),
         ],
+        [
+            Step(.fitSpare, 368, 170, 768), Step(.fitSpare, 204, 220, 568), Step(.setLimit, 109, 448, 252),
+            Step(.undo, 375, 46, 530), Step(.undo, 555, 254, 214),
+        ],
     ])
     func theLogKeepsTheLimitsOfItsTime(_ steps: [Step]) async throws {
         var tally = Year.Tally()
         #expect(try await Year.live(steps, on: LoggingPremises(), tally: &tally)?.description == nil)
+    }
+
+    @Test func importsAndStrikesChangeThePastWithALine() async throws {
+        var tally = Year.Tally()
+        let steps =
+            [Step(.setPhone)] + [0, 1, 1, 0].map { Step(.editRecords, $0, $0) } + [
+                Step(.moveFreezer, 1, 3), Step(.fitSpare, 1),
+            ]
+        #expect(try await Year.live(steps, on: LoggingPremises(), tally: &tally)?.description == nil)
+        #expect(tally.corrections == 4)
     }
 
     private func live(_ seeds: some Collection<UInt64>, on premises: () -> any Premises) async throws -> Year.Tally {

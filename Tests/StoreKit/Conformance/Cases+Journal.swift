@@ -7,6 +7,7 @@ extension ConformanceCase {
         .init("an entry of the journal stays on record when it is withdrawn", entriesAreKept),
         .init("the journal selects by series, author and offset", entriesAreSelected),
         .init("a note that is added again only grows", notesGrow),
+        .init("the entry of an import takes its further devices", importsGrow),
         .init("a log gets each reading of its window once, in order", logIsFilled),
     ]
 
@@ -40,6 +41,16 @@ extension ConformanceCase {
         }
         note.span = Make.time(-5)..<Make.time(30)
         #expect(try await store.journal(JournalQuery(.note)) == [note])
+    }
+
+    private static func importsGrow(_ store: any Store) async throws {
+        var entry = JournalEntry(.import, Alarm.Remark(by: "Bo", at: Make.time(0), note: ""))
+        entry.id = "i"
+        for (device, start): (String, Int64) in [("a", -50), ("b", -90)] {
+            entry.importedSpans[Make.series(device).device] = Make.time(start)..<Make.time(start + 10)
+            #expect(try await store.add(entry))
+        }
+        #expect(try await store.journal(JournalQuery(.import, in: Make.time(-90)..<Make.time(-85))) == [entry])
     }
 
     private static func entriesAreSelected(_ store: any Store) async throws {

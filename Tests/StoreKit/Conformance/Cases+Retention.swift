@@ -56,6 +56,7 @@ extension ConformanceCase {
         #expect(rows.count == 1 && rows.allSatisfy { $0.job == "retention" && $0.device == nil && $0.token == token })
         #expect(try await drop(before: midnight, store, token).reduce(0, +) == 0)
         #expect(try await drops(store).count == 1)
+        #expect(try await store.journal(JournalQuery(.retention)).map(\.span) == [.epoch..<midnight], "the logs' line")
         // This cutoff lies inside a day and inside a ten-minute bucket, which is only dropped whole.
         let middle = midnight.advanced(byMicroseconds: 2)
         #expect(try await drop(before: middle, store, token).reduce(0, +) == 0)

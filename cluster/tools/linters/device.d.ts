@@ -26,6 +26,14 @@ type UsualSpan = { from: number; to: number; low: number; high: number };
 type Spell = State & { from: number; to: number };
 
 /** Everything that one chart shows. */
+/** The node's word on the pauses from `from` to `to` that are longer than `shortest`. */
+interface KnownGaps {
+  from: number;
+  to: number;
+  shortest: number;
+  spans: { from: number; to: number }[];
+}
+
 interface ChartView {
   from: number;
   to: number;
@@ -33,6 +41,7 @@ interface ChartView {
   points: ChartPoint[];
   /** The sensor's errors, which are no part of the line. */
   errors: ChartPoint[];
+  gaps?: KnownGaps | null;
   notes?: { x: number; text: string }[];
   usual: UsualSpan[];
   limits: Bounds[];

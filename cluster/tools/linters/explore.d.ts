@@ -16,6 +16,7 @@ interface ComparedLine {
   /** The milliseconds by which its points were moved forward. */
   shift: number;
   points: { x: number; y: number; isAnomaly: boolean }[];
+  gaps?: KnownGaps | null;
   written(value: number): string;
   /** Minimum, mean and maximum, or one text on its states. */
   figures: string[];

@@ -40,16 +40,19 @@ struct LateUpload: Hashable, Sendable {
     }
 
     /// Call it with the final verdict on each reading that is late or old, and is no history.
-    static func records(of reading: ReadingArrival, of series: Series, _ verdict: Verdict, in open: inout SlotCore.Open)
-        -> SeriesState.Watched
-    {
+    static func records(
+        of reading: ReadingArrival, of series: Series, _ verdict: Verdict, in open: inout SlotCore.Open,
+        _ models: inout ModelRegistry
+    ) -> SeriesState.Watched {
         let isLearned = verdict.result == .anomaly && verdict.priority == nil
         guard isLearned || open.series[series]?.hasVigil == true, var state = open.series[series],
             isLearned
                 ? reading.lag > ReadingBatch.historyAge || state.verdict.result == .learning
                 : state.vigil?.upload != nil
         else { return SeriesState.Watched() }
-        let isReviewed = verdict.model != StateWatch.model && state.detector.learnedInterval != nil
+        let isReviewed =
+            verdict.model != StateWatch.model && state.detector.learnedInterval != nil
+            && UploadPass.rules(for: series, &models) != nil
         // Only a far value is an anomaly by itself. Any other has the verdict of the series' present alarm.
         if isLearned, isReviewed, verdict.isLate, verdict.finding.map({ $0.sign != .far || $0.isRate }) == true {
             return SeriesState.Watched()

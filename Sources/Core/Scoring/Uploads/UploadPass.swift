@@ -32,14 +32,20 @@ struct UploadPass: Hashable, Sendable {
         through = span.upperBound.advanced(byMicroseconds: reach)
     }
 
+    /// - Returns: nil under a model that judges each reading by itself, as a forest does.
+    static func rules(for series: Series, _ models: inout ModelRegistry) -> Detector? {
+        guard case .detector(let rules) = models.rememberedModel(for: series.metric) ?? .detector(.untrained) else {
+            return nil
+        }
+        return rules
+    }
+
     /// - Returns: The runs that have ended, or that last at the series' newest reading.
     mutating func take(
         _ points: [HistoryPoint], of series: Series, in state: inout SeriesState, _ models: inout ModelRegistry
     ) -> [UploadRun] {
         isDone = true
-        guard let newest = state.time,
-            case .detector(let rules) = models.rememberedModel(for: series.metric) ?? .detector(.untrained)
-        else { return [] }
+        guard let newest = state.time, let rules = Self.rules(for: series, &models) else { return [] }
         let own = points.prefix { [through] in $0.time <= min(through, newest) }
         let (limits, valid) = (models.limits.limits(of: series), models.roles.validRange(of: series))
         var runs: [UploadRun] = []

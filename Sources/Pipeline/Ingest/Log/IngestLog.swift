@@ -46,7 +46,7 @@ package final class IngestLog: Sendable {
     private init(folder: DataFolder, settings: Settings, opened: LogOpening.Opened) {
         self.folder = folder
         self.settings = settings
-        life = opened.life
+        (life, inheritedEnd) = (opened.life, opened.end)
         state = Mutex(
             State(
                 id: opened.id, replaces: opened.replaces, lives: opened.lives, segments: opened.segments,
@@ -85,6 +85,8 @@ package final class IngestLog: Sendable {
     package var replaces: LogID? { state.withLock { $0.replaces } }
     /// Identifies this process run. It is recorded on disk before the first append.
     package let life: WriterID
+    /// Earlier process runs wrote the readings before this position.
+    let inheritedEnd: LogPosition
     /// The earlier process runs that wrote this log, oldest first.
     package var lives: [WriterRun] { state.withLock { $0.lives } }
     /// The first position that has not been trimmed.

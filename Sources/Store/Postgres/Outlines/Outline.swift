@@ -37,21 +37,30 @@ enum Outline {
             stretches.append(start)
         }
         guard !series.isEmpty else { return ([], []) }
-        return (Set(series), [turn, removal(of: series, stretches)])
+        return (Set(series), [turn] + removal(of: series, stretches))
     }
 
     /// Keeps other sessions from saving outlines that miss this transaction's uncommitted changes.
     static var turn: Link.Statement {
-        .init("SELECT 1 FROM (SELECT pg_advisory_xact_lock_shared($1)) AS turn", [AdvisoryLock.outlining])
+        .init(
+            "SELECT \(PackedDay.awareness) FROM (SELECT pg_advisory_xact_lock_shared($1)) AS turn",
+            [AdvisoryLock.outlining])
     }
 
-    /// Deletes the outlines given as parallel arrays of series and stretch starts.
-    static func removal(of series: [Int64], _ stretches: [Instant]) -> Link.Statement {
-        .init(
+    /// Waits for any outlining in progress, and for the commits of old readings.
+    static func takeSoleTurn(_ link: Link) throws(Failure) {
+        try link.query(
+            "SELECT \(PackedDay.awareness) FROM (SELECT pg_advisory_xact_lock($1)) AS turn", [AdvisoryLock.outlining])
+    }
+
+    /// Deletes the outlines given as parallel arrays of series and stretch starts, and their packed days.
+    static func removal(of series: [Int64], _ stretches: [Instant]) -> [Link.Statement] {
+        let own = Link.Statement(
             """
             DELETE FROM outlines USING unnest($1, $2) AS changed (series, stretch)
             WHERE outlines.series = changed.series AND outlines.stretch = changed.stretch
             """, [.int64s(series), .times(stretches)])
+        return [own, PackedDay.removal(of: series, stretches)]
     }
 
     // MARK: Rows

@@ -1,13 +1,17 @@
 import SQL
 import Telemetry
 
-/// The series with so many readings not yet outlined that their first chart would be slow.
+/// The series with so many readings not yet outlined, or packed, that their first chart or log would be slow.
 struct OutlineQueue {
+    /// The number of new readings after which a series is due.
+    private let every: Int64
     /// Readings stored since the series was last outlined.
     private var counts: [Int64: Int64] = [:]
     private var waiting: [Int64] = []
     private var lateAt: [Int64: Moment] = [:]
     private var isAtWork = false
+
+    init(every: Int64 = PostgresLimits.outlinedEvery) { self.every = every }
 
     /// - Parameter late: The series that received old readings. They are deferred, because the next commit would
     ///   probably invalidate their new outlines.
@@ -17,10 +21,10 @@ struct OutlineQueue {
         for (series, count) in stored {
             let sum = counts[series, default: 0] + count
             counts[series] = sum
-            let isDue = sum >= PostgresLimits.outlinedEvery && sum - count < PostgresLimits.outlinedEvery
+            let isDue = sum >= every && sum - count < every
             if isDue { waiting.append(series) }
         }
-        for series in late where (counts[series] ?? 0) >= PostgresLimits.outlinedEvery { lateAt[series] = now }
+        for series in late where (counts[series] ?? 0) >= every { lateAt[series] = now }
     }
 
     private mutating func forget() {
@@ -48,20 +52,23 @@ struct OutlineQueue {
             isAtWork = false
             return nil
         }
-        let isQuiet = { [lateAt, counts] (series: Int64) in
-            guard counts[series] ?? 0 < PostgresLimits.outlinedAtLatest else { return true }
-            return lateAt[series].map { now >= $0.advanced(byMicroseconds: PostgresLimits.outlinedWhenQuiet) } ?? true
-        }
-        guard let place = waiting.firstIndex(where: isQuiet) else { return .later }
+        guard let place = waiting.firstIndex(where: { isQuiet($0, now: now) }) else { return .later }
         let series = waiting.remove(at: place)
         counts[series] = 0
         lateAt[series] = nil
         return .series(series)
     }
 
+    func hasDue(now: Moment) -> Bool { waiting.contains { isQuiet($0, now: now) } }
+
+    private func isQuiet(_ series: Int64, now: Moment) -> Bool {
+        guard counts[series] ?? 0 < PostgresLimits.outlinedAtLatest else { return true }
+        return lateAt[series].map { now >= $0.advanced(byMicroseconds: PostgresLimits.outlinedWhenQuiet) } ?? true
+    }
+
     /// Requeues a series whose time slice ended before it was done.
     mutating func putBack(_ series: Int64) {
-        if counts[series] ?? 0 < PostgresLimits.outlinedEvery { waiting.append(series) }
+        if counts[series] ?? 0 < every { waiting.append(series) }
         counts[series, default: 0] += PostgresLimits.outlinedAtLatest
     }
 }

@@ -38,21 +38,30 @@ extension PostgresStore {
         }
     }
 
-    /// Outlines the queued series incrementally in the background. After a failure, outlines are computed on demand.
-    func outlineAhead() {
-        guard outlines.withLock({ $0.beginRound() }) else { return }
-        Task {
-            while let next = outlines.withLock({ $0.next(now: SystemClock().moment) }) {
-                guard case .series(let series) = next else {
+    /// Outlines and packs the queued series in the background, a slice at a time. After a failure, queries read the rows.
+    func workAhead() {
+        for job in CacheBacklog.Job.allCases where backlog.withLock({ $0[job].beginRound() }) {
+            Task {
+                while let next = backlog.withLock({ $0.next(of: job, now: SystemClock().moment) }) {
+                    if case .series(let series) = next {
+                        guard await isLeft(after: job, for: series) else { continue }
+                        backlog.withLock { $0[job].putBack(series) }
+                        if job == .outlining { continue }
+                    }
                     try? await Task.sleep(for: PostgresLimits.outliningPause)
-                    continue
                 }
-                let deadline = SystemClock().moment.advanced(byMicroseconds: PostgresLimits.outliningMicroseconds)
-                let isLeft = try? await use(upkeep, "outlining old readings") { link throws(Failure) in
-                    try OutlineMaker.fill(series, until: deadline, try self.chunks.map(link), link)
-                }
-                if isLeft == true { outlines.withLock { $0.putBack(series) } }
             }
         }
+    }
+
+    private func isLeft(after job: CacheBacklog.Job, for series: Int64) async -> Bool {
+        let isLeft = try? await use(upkeep, "summing up old readings") { link throws(Failure) in
+            let deadline = SystemClock().moment.advanced(byMicroseconds: PostgresLimits.outliningMicroseconds)
+            let map = try self.chunks.map(link)
+            return job == .outlining
+                ? try OutlineMaker.fill(series, until: deadline, map, link)
+                : try DayPacker(of: series, map, link).fill(until: deadline)
+        }
+        return isLeft == true
     }
 }

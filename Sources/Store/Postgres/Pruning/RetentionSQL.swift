@@ -43,22 +43,26 @@ struct RetentionSQL {
         return (row.int64(0, 0), row.int64(0, 1) < PostgresLimits.retentionSeriesMax)
     }
 
-    private func waitForOutlines(_ link: Link) throws(Failure) {
-        try link.query("SELECT 1 FROM (SELECT pg_advisory_xact_lock($1)) AS turn", [AdvisoryLock.outlining])
-    }
-
-    /// Deletes outlines that start before `end`, for this step's series or for all. The query forces index lookups,
-    /// because stale statistics would lead to a table scan.
+    /// Deletes the outlines and packed days that start before `end`, for this step's series or for all. The query forces
+    /// index lookups, because stale statistics would lead to a table scan.
     /// - Returns: The series at which the row limit was reached, or nil if all are deleted.
     private func removeOutlines(before end: Instant, ofAll: Bool, _ link: Link) throws(Failure) -> Int64? {
+        let days = try remove(from: "packed_days", "day", before: end, ofAll: ofAll, link)
+        let outlines = try remove(from: "outlines", "stretch", before: end, ofAll: ofAll, link)
+        return [days, outlines].compactMap(\.self).min()
+    }
+
+    private func remove(from table: String, _ start: String, before end: Instant, ofAll: Bool, _ link: Link)
+        throws(Failure) -> Int64?
+    {
         let limit = PostgresLimits.retentionOutlinesMax
         let gone = try link.query(
             """
             WITH gone AS (
-                DELETE FROM outlines WHERE ctid = ANY (ARRAY (
+                DELETE FROM \(table) WHERE ctid = ANY (ARRAY (
                     SELECT old.place FROM \(Self.piece) CROSS JOIN LATERAL (
-                        SELECT ctid AS place FROM outlines WHERE series = piece.id AND stretch < $3
-                        ORDER BY stretch LIMIT $4) AS old
+                        SELECT ctid AS place FROM \(table) WHERE series = piece.id AND \(start) < $3
+                        ORDER BY \(start) LIMIT $4) AS old
                     ORDER BY piece.id LIMIT $4))
                 RETURNING series)
             SELECT count(*), max(series) FROM gone
@@ -96,7 +100,7 @@ struct RetentionSQL {
         guard isMore else {
             return RetentionPart(dropped: 0, next: last.isEnd ? nil : next(last.series, isTold: false))
         }
-        try waitForOutlines(link)
+        try Outline.takeSoleTurn(link)
         // Delete the outlines of the deleted readings and, once the step is complete, those of empty stretches too.
         var middle: Int64?
         if dropped < PostgresLimits.retentionRowsMax {
@@ -104,9 +108,9 @@ struct RetentionSQL {
         } else {
             let series = gone.indices.map { gone.int64($0, 0) }
             middle = series.max()
-            let removal = Outline.removal(of: series, gone.indices.map { gone.time($0, 1) })
-            try link.query(removal.sql, removal.parameters)
+            _ = try link.pipeline(Outline.removal(of: series, gone.indices.map { gone.time($0, 1) }))
         }
+        if dropped > 0 { try JournalTable.noteDrop(before: cut, link) }
         if dropped > 0, cursor?.isTold != true { try tell("readings of before \(cut) are dropped", link) }
         guard middle != nil || !last.isEnd else { return RetentionPart(dropped: Int(dropped), next: nil) }
         let done = middle.map { $0 - 1 } ?? last.series
@@ -138,7 +142,7 @@ struct RetentionSQL {
         guard let end = found.timeIfAny(0, 0) else { return RetentionPart(dropped: 0, next: nil) }
         let last = try lastOfPiece(link)
         if !last.isEnd {
-            try waitForOutlines(link)
+            try Outline.takeSoleTurn(link)
             let middle = try removeOutlines(before: end, ofAll: false, link)
             return RetentionPart(dropped: 0, next: next(middle.map { $0 - 1 } ?? last.series, isTold: false))
         }
@@ -147,7 +151,7 @@ struct RetentionSQL {
         // Block commits and sweeps, which would wait for the outline lock while holding a chunk. Outlining only reads
         // `readings`, so it can finish.
         try link.query("LOCK TABLE ONLY readings IN SHARE MODE")
-        try waitForOutlines(link)
+        try Outline.takeSoleTurn(link)
         if try removeOutlines(before: end, ofAll: true, link) != nil {
             return RetentionPart(dropped: 0, next: next(after, isTold: false))
         }
@@ -160,7 +164,10 @@ struct RetentionSQL {
                 "SELECT count(*) FROM drop_chunks($1::regclass, older_than => $2)",
                 [.text(view), .time(isLast ? time : end)])
         }
-        if count > 0 { try tell("\(count) chunks of readings of before \(end) are dropped", link) }
+        if count > 0 {
+            try JournalTable.noteDrop(before: end, link)
+            try tell("\(count) chunks of readings of before \(end) are dropped", link)
+        }
         return RetentionPart(dropped: count, next: isLast ? nil : RetentionCursor(series: 0))
     }
 

@@ -23,6 +23,9 @@ extension PostgresStore {
             _ = try link.pipeline([Outline.turn])
             try link.run(
                 "DELETE FROM outlines WHERE series = $1 AND stretch >= $2 AND stretch < $3", part.stretches(id))
+            try link.run(
+                "DELETE FROM packed_days WHERE series = $1 AND day >= $2 AND day < $3",
+                [.int64(id), .time(PackedDay.start(holding: start)), .time(part.span.upperBound)])
             _ = try link.pipeline(ReadingCounts.statements([id: -Int64(count)]))
             return DeletedPart(count: count, end: part.span.upperBound)
         }

@@ -69,8 +69,9 @@ enum SweepSQL {
     }
 
     static func removeRest(of series: Parameter, _ link: Link) throws(Failure) {
-        // Wait for any outlining in progress. No new one starts for a deleted series.
-        try link.query("SELECT 1 FROM (SELECT pg_advisory_xact_lock($1)) AS turn", [AdvisoryLock.outlining])
+        // No new outlining starts for a deleted series.
+        try Outline.takeSoleTurn(link)
+        try link.query("DELETE FROM packed_days WHERE series = $1", [series])
         try link.query("DELETE FROM outlines WHERE series = $1", [series])
         try link.query("DELETE FROM deleted_series WHERE series = $1", [series])
     }

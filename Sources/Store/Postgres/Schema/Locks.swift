@@ -13,6 +13,6 @@ enum AdvisoryLock {
 
     static let migrating = Parameter.int64(base)
     static let settling = Parameter.int64(base + 1)
-    /// Held exclusively while saving outlines, and shared while storing old readings.
+    /// Held exclusively while saving outlines or packed days, and shared while storing old readings.
     static let outlining = Parameter.int64(base + 2)
 }

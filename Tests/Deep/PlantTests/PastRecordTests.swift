@@ -1,0 +1,203 @@
+import Foundation
+import Harness
+import Testing
+
+@testable import ProgramKit
+
+extension Serial {
+    /// What changes a past day leaves a line, and the log, the summaries and the charts give one answer.
+    @Suite(.tags(.waits), .timeLimit(.minutes(5))) struct PastRecordTests {
+        /// 2025-03-01 00:00 UTC.
+        private static let (start, hour, day) = (1_740_787_200, 3_600, 86_400)
+        private static let march = "from=\(start)&to=\(start + 31 * day)"
+
+        private let folder: TemporaryFolder
+        private var place: NodeProcess.Place
+        private var node: NodeProcess
+        private var root: SetupClient { SetupClient.root(node) }
+
+        init() throws {
+            folder = try TemporaryFolder()
+            place = try Nodes.place(in: folder, ["--time-zone", "UTC"])
+            place.environment["STARLING_API_KEYS"] = "admin:\(SetupClient.rootKey)"
+            node = try NodeProcess.ready(at: place)
+        }
+
+        private mutating func restart(with flags: [String] = []) throws {
+            try Nodes.stop(node)
+            place.moreArguments += flags
+            node = try NodeProcess.ready(at: place)
+        }
+
+        private func send(_ device: String, _ type: String = "t", _ readings: [(Int, Double)], query: String = "")
+            throws
+        {
+            let messages = readings.map { SetupClient.message(device, $0, [(type, $1)]) }
+            try root.must("POST", "/data" + query, "[\(messages.joined(separator: ","))]")
+            try node.expect("the store has them") { try root.ask("GET", "/cluster").text.contains(#""pending":0,"#) }
+        }
+
+        private func hourly(days: Int = 3, _ value: (Int) -> Double) -> [(Int, Double)] {
+            (0..<24 * days).map { (Self.start + $0 * Self.hour, value($0)) }
+        }
+
+        private func list(_ name: String, of path: String) throws -> [[String: Any]] {
+            try #require(try root.must("GET", path)[name] as? [[String: Any]])
+        }
+
+        private func corrections(_ place: String = "") throws -> [String] {
+            try list("corrections", of: "/report?month=2025-03&place=\(place)").compactMap { $0["kind"] as? String }
+        }
+
+        private func summed(_ figure: String, _ device: String, _ type: String = "t") throws -> [Double?] {
+            try list("periods", of: "/history?device_id=\(device)&type=\(type)&every=1d&\(Self.march)").map {
+                $0[figure] as? Double
+            }
+        }
+
+        private func logged(_ figure: String) throws -> [Double?] {
+            try list("series", of: "/report?month=2025-03").flatMap { $0["days"] as? [[String: Any]] ?? [] }.map {
+                $0[figure] as? Double
+            }
+        }
+
+        @Test func historyByAnyRouteHasALineInItsOwnPlaceAndMonth() throws {
+            for (device, place) in ["a": "North", "b": "South", "c": "West"] {
+                try root.must("PATCH", "/devices/\(device)", #"{"place":"\#(place)"}"#)
+            }
+            try send("a", "t", [(Self.start, 1)], query: "?history=true")
+            try send("b", "t", [(Self.start - 40 * Self.day, 1)], query: "?history=true")
+            try root.must("POST", "/write?precision=s", "m,device_id=c t=1 \(Self.start)")
+            try node.expect("the third device") { try root.ask("GET", "/devices/c").status == 200 }
+            #expect(try ["North", "South", "West"].map(corrections) == [["import"], [], ["import"]])
+        }
+
+        @Test func aCorrectedValueAtAStruckTimeCounts() throws {
+            try send("a", "t", hourly { Double($0 % 5) })
+            let (from, to) = (Self.start + Self.day, Self.start + 2 * Self.day)
+            try root.must(
+                "POST", "/history/strike",
+                #"{"device_id":"a","type":"t","from":\#(from),"to":\#(to),"reason":"Offset"}"#)
+            #expect(try summed("count", "a") == [24, 24])
+            try send("a", "t", Array(hourly { Double(($0 + 1) % 5) }[24..<48]))
+            #expect(try summed("count", "a") == [24, 24, 24] && logged("count").prefix(3) == [24, 24, 24])
+            let points = try list("points", of: "/history?device_id=a&type=t&from=\(from)&to=\(to)")
+            #expect(points.map { $0["value"] as? Int } == (25..<49).map { $0 % 5 })
+        }
+
+        @Test func summariesAndChartsUseTheSettingsOfTheirTime() throws {
+            try send("a", "t", hourly { $0 == 30 ? 50 : 4 })
+            let later = #"{"valid":{"high":20},"holds_for":"30m"}"#
+            func gapsCount() throws -> Int {
+                try root.ask(
+                    "GET", "/history/gaps?device_id=a&type=t&from=\(Self.start)&to=\(Self.start + 2 * Self.day)"
+                ).text.ranges(of: "from").count
+            }
+            func marksErrors() throws -> Bool {
+                try root.ask("GET", "/history?device_id=a&type=t&\(Self.march)").text.contains(#""error":true"#)
+            }
+            try root.must("PATCH", "/devices/a/metrics/t", later)
+            #expect(try summed("max", "a") == [4, 50, 4] && logged("max") == [4, 50, 4])
+            #expect(try gapsCount() == 0 && !marksErrors())
+            try root.must(
+                "PATCH", "/devices/a/metrics/t?since=\(Self.start + Self.day)&reason=Typo",
+                #"{"valid":{"high":21},"holds_for":"20m"}"#)
+            #expect(try summed("max", "a") == [4, 4, 4] && logged("max") == [4, 4, 4])
+            #expect(try gapsCount() == 23 && marksErrors())
+        }
+
+        @Test func aMeterThatChangesItsUnitHasItsUse() throws {
+            try send("m", "e", hourly { $0 < 36 ? Double(900_000 + 2_000 * $0) : Double(900 + 2 * $0) })
+            try root.must("PATCH", "/devices/m/metrics/e", #"{"unit":"Wh","measures":"total"}"#)
+            try root.must(
+                "PATCH", "/devices/m/metrics/e?since=\(Self.start + 36 * Self.hour)&reason=Firmware", #"{"unit":"kWh"}"#
+            )
+            #expect(try logged("use") == [48_000, 22_000, 24, 46])
+            #expect(try summed("use", "m", "e") == [48, 46, 46])
+            let units = try list("periods", of: "/history?device_id=m&type=e&every=1d&\(Self.march)").map {
+                $0["unit"] as? String
+            }
+            #expect(units == ["Wh", nil, nil])
+        }
+
+        @Test func anIntervalOf85IsUse() throws {
+            try send("m", "e", hourly { $0 == 60 ? 85 : 1 })
+            try root.must("PATCH", "/devices/m/metrics/e", #"{"measures":"interval"}"#)
+            #expect(try summed("use", "m", "e") == [24, 24, 108] && logged("use").prefix(3) == [24, 24, 108])
+        }
+
+        @Test mutating func aStruckSetPointGivesNoDerivedValueUntilTheNext() throws {
+            let first = Int(Date().timeIntervalSince1970) - 600
+            func errors() throws -> [Int?] {
+                try list("points", of: "/history?device_id=a&type=error").map { $0["value"] as? Int }
+            }
+            func newest() throws -> Int? {
+                let text = try root.ask("GET", "/latest?device_id=a&type=error").text
+                return text.firstMatch(of: /"value":(-?\d+)/).flatMap { Int($0.1) }
+            }
+            try send("a", "t", [(first - 10, 21)])
+            try send("a", "set", [(first, 200)])
+            try root.must("PATCH", "/devices/a/metrics/set", #"{"holds_for":"change"}"#)
+            try root.must(
+                "PATCH", "/devices/a/metrics/error", #"{"formula":{"operation":"difference","of":["t","set"]}}"#)
+            try send("a", "t", [(first + 10, 21), (first + 20, 22)])
+            #expect(try newest() == -178)
+            try root.must(
+                "POST", "/history/strike",
+                #"{"device_id":"a","type":"set","from":\#(first),"to":\#(first),"reason":"Typo"}"#)
+            try send("a", "t", [(first + 30, 23)])
+            try restart()
+            try send("a", "t", [(first + 40, 24)])
+            #expect(try newest() == -178 && errors() == [])
+            try send("a", "set", [(first + 45, 20)])
+            try send("a", "t", [(first + 50, 25)])
+            #expect(try newest() == 5 && errors().last == 5)
+        }
+
+        @Test mutating func whatThePrunerRemovesHasALine() throws {
+            for device in ["a", "b"] { try send(device, "t", hourly { _ in 1 }) }
+            try root.must("PATCH", "/devices/a", #"{"place":"North"}"#)
+            let kept = Int(Date().timeIntervalSince1970) - Self.start - Self.day
+            try restart(with: ["--prune-every", "1s", "--retention", "\(kept)s"])
+            try node.expect("the drop") { try summed("count", "a").count == 2 }
+            place.moreArguments.removeLast(2)
+            try restart(with: ["--inactive-after", "2s", "--delete-after", "2s"])
+            #expect(try corrections().contains("retention"), "also without the setting")
+            try node.expect("the deletions") {
+                _ = try root.ask("POST", "/prune/approve")
+                return try corrections().count { $0 == "deletion" } == 2
+            }
+            #expect(try corrections("North").contains("deletion"))
+        }
+
+        @Test func aManagerCannotUndoWhatWasDatedBack() throws {
+            try send("a", "t", hourly { _ in 1 })
+            try root.must("PATCH", "/devices/a", #"{"place":"North"}"#)
+            let invited = try root.must("POST", "/people", #"{"name":"Anna","role":"operator","places":["North"]}"#)
+            let link = try #require(invited["invitation"] as? String)
+            let anna = try #require(try SetupClient(port: node.port).signIn(at: link, "password=correct+horse"))
+            for (high, dating, status) in [(8, "", 200), (9, "?since=\(Self.start)&reason=Typo", 403)] {
+                try root.must(
+                    "PUT", "/limits/cold" + dating, #"{"type":"t","place":"North","high":\#(high),"for":"5m"}"#)
+                let id = try #require(try root.ask("GET", "/changes").text.firstMatch(of: /"id":"(\d+)"/)).1
+                #expect(try anna.ask("POST", "/changes/\(id)/undo", "{}").status == status)
+            }
+            let page = try root.ask("GET", "/report?month=2025-03&format=html&language=de").text
+            #expect(page.contains("Grenzwert cold: – → über 9 für 5 min (t, North)") && !page.contains("limit cold"))
+        }
+
+        @Test func aNewPlaceWithAFormerNameHasItsOwnSignature() throws {
+            for device in ["a", "b"] { try send(device, "t", hourly { _ in 1 }) }
+            try root.must("PATCH", "/devices/a", #"{"place":"North"}"#)
+            let first = try root.must("POST", "/report/sign", #"{"place":"North","month":"2025-03"}"#)
+            let id = try #require(try root.ask("GET", "/places").text.firstMatch(of: /"id":"([^"]+)"/)).1
+            try root.must("PATCH", "/places/\(id)", #"{"name":"Old north"}"#)
+            try root.must("PATCH", "/devices/b", #"{"place":"North"}"#)
+            let second = try root.must("POST", "/report/sign", #"{"place":"North","month":"2025-03"}"#)
+            for (place, own) in [("Old+north", first), ("North", second)] {
+                let signed = try root.must("GET", "/report?month=2025-03&place=\(place)")["signed"] as? [String: Any]
+                #expect(signed?["digest"] as? String == own["digest"] as? String && signed != nil)
+            }
+        }
+    }
+}
