@@ -11,7 +11,7 @@ package final class ImportScribe: Sendable {
     private let changes = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
 
     func note(_ batch: ReadingBatch, by sender: String) {
-        guard case let spans = ImportLines.past(in: batch), !spans.isEmpty else { return }
+        guard case let spans = ImportedSpans(pastIn: batch), !spans.parts.isEmpty else { return }
         lines.withLock {
             $0.note(spans, by: sender, at: batch.receivedAt) {
                 var random = SystemRandomNumberGenerator()

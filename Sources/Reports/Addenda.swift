@@ -96,7 +96,9 @@ extension Alarm {
 }
 
 extension JournalEntry {
-    fileprivate var mark: String { "entry \(id) \(withdrawal != nil)" }
+    fileprivate var mark: String {
+        "entry \(id) \(kind == .import ? "\(remark.at.microseconds)" : "\(withdrawal != nil)")"
+    }
 }
 
 extension LimitChanges.Row {

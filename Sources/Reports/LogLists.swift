@@ -146,9 +146,11 @@ struct LogLists {
                 change.reason,
             ]
         }
+        let hasNewPriority = Set([edit.old, edit.new].compactMap { $0?.priority }).count > 1
         let values = [edit.old, edit.new].map { limit in
             limit.map {
                 text(of: $0) + ($0.patience > 0 ? say(" for \(SpanText(microseconds: $0.patience))") : "")
+                    + (hasNewPriority ? ", " + say(word: $0.priority.name) : "")
                     + " (\([$0.metric.text, $0.device?.text, $0.place].compactMap(\.self).joined(separator: ", ")))"
             } ?? "–"
         }
@@ -192,13 +194,23 @@ struct LogLists {
                     ValidRange(text).map {
                         [$0.low, $0.high].map { $0.isFinite ? say.number($0) : "" }.joined(separator: " … ")
                     }
-                        ?? (text.isEmpty ? "–" : text)
+                        ?? (text.isEmpty ? "–" : words(for: text, of: edit.entry.field))
                 }
                 return [
                     clock.minute(of: edit.since), name(of: edit.entry.device, edit.entry.field.metric),
                     "\(title(of: edit.entry.field)): \(values[0]) → \(values[1])", signed(edit.remark),
                 ]
             }
+    }
+
+    private func words(for value: String, of field: NameField) -> String {
+        switch (field, value) {
+        case (.holdsFor, "change"): say("until it changes")
+        case (.measures, "total"): say("a meter's total")
+        case (.measures, "interval"): say("the use in each interval")
+        case (.measures, "per_hour"): say("use per hour")
+        default: value
+        }
     }
 
     private func title(of field: NameField) -> String {

@@ -45,9 +45,11 @@ struct LogScope {
         guard entry.kind == .import else { return has(entry) ? entry : nil }
         var part = entry
         part.importedSpans = entry.importedSpans.filter {
-            $1.overlaps(span) && has($0, from: $1.lowerBound, through: $1.upperBound)
+            $1.span.overlaps(span) && has($0, from: $1.span.lowerBound, through: $1.span.upperBound)
         }
-        return part.body.isEmpty ? nil : part
+        guard let at = part.importedSpans.whole?.at else { return nil }
+        part.remark = Alarm.Remark(by: entry.remark.by, at: at, note: "")
+        return part
     }
 
     /// A note on a wider place may name any device, so only work there belongs in the log.

@@ -82,7 +82,13 @@ package enum JournalTable {
             """, [.time(.epoch), .time(time)])
     }
 
-    static func list(_ kinds: Set<JournalEntry.Kind>) -> String {
+    static func hasRoom(for kind: JournalEntry.Kind, _ connection: some SQLConnection) throws -> Bool {
+        let traces = JournalEntry.Kind.traces
+        let alike = "kind \(traces.contains(kind) ? "IN" : "NOT IN") (\(list(traces)))"
+        return try connection.int64("SELECT count(*) FROM journal WHERE \(alike)") ?? 0 < JournalEntry.countMax
+    }
+
+    private static func list(_ kinds: Set<JournalEntry.Kind>) -> String {
         kinds.map { "'\($0.rawValue)'" }.sorted().joined(separator: ", ")
     }
 
@@ -131,12 +137,7 @@ extension SQLStore {
     package func add(_ entry: JournalEntry) async throws(StoreError) -> Bool {
         try await write("writing into the journal") { connection in
             if entry.kind.widens, try JournalTable.widen(entry, connection) { return true }
-            let traces = JournalEntry.Kind.traces
-            let alike = "kind \(traces.contains(entry.kind) ? "IN" : "NOT IN") (\(JournalTable.list(traces)))"
-            guard try connection.int64("SELECT count(*) FROM journal WHERE \(alike)") ?? 0 < JournalEntry.countMax
-            else {
-                return false
-            }
+            guard try JournalTable.hasRoom(for: entry.kind, connection) else { return false }
             try JournalTable.insert(entry, connection)
             return true
         }

@@ -90,6 +90,7 @@ import Testing
         #expect(try await days { $0 > 30 ? 3_000 : 0 } == [48, 48, 48])
         #expect(try await days { 500 * min(max($0 - 30, 0), 6) } == [48, 3_048, 48])
         #expect(try await days { ($0 > 30 ? 3_000 : 0) + ($0 > 40 ? 2_000 : 0) } == [48, 48, 48], "two leaps")
+        #expect(try await days { ($0 > 30 ? 3_000 : 0) + ($0 > 32 ? 3_000 : 0) } == [48, 48, 48], "close together")
         let draws = try await days { hour in 3_000 * Double([26.0, 32, 38, 44].count { $0 < hour }) }
         #expect(draws == [48, 12_048, 48], "a tank that is filled four times")
         #expect(try await days { $0 > 30 ? -1_000 : 0 } == [48, 48, 48], "another meter, which shows 62")

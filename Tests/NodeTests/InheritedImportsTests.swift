@@ -18,19 +18,21 @@ struct InheritedImportsTests {
     private func lines(after batches: ReadingBatch...) async throws -> [String] {
         try await InheritedImports.note(batches, of: LogID(high: 1, low: 2), in: store)
         return try await store.journal(JournalQuery(.import)).flatMap { entry in
-            entry.importedSpans.map { "\(entry.remark.by) \($0.text) \($1.length / CalendarUnit.day.length)" }
+            entry.importedSpans.parts.map {
+                "\(entry.remark.by) \($0.text) \($1[0].span.length / CalendarUnit.day.length)"
+            }
         }.sorted()
     }
 
     @Test func readingsWithoutALineGetOneThatGrows() async throws {
         #expect(try await lines(after: batch("live", days: 100)) == [])
-        #expect(try await lines(after: batch("a", days: 1, 3)) == ["anybody a 2"])
-        #expect(try await lines(after: batch("a", days: 9), batch("b", days: 4, 5)) == ["anybody a 8", "anybody b 1"])
+        #expect(try await lines(after: batch("a", days: 1, 2, 3)) == ["anybody a 2"])
+        #expect(try await lines(after: batch("a", days: 4), batch("b", days: 4, 5)) == ["anybody a 3", "anybody b 1"])
     }
 
     @Test func theSendersOwnLineIsEnough() async throws {
         var own = JournalEntry(.import, Alarm.Remark(by: "anna", at: now, note: ""))
-        own.importedSpans = ImportLines.past(in: batch("a", days: 1, 3))
+        own.importedSpans = ImportedSpans(pastIn: batch("a", days: 1, 2, 3))
         _ = try await store.add(own)
         #expect(try await lines(after: batch("a", days: 2, 3)) == ["anna a 2"])
         #expect(try await lines(after: batch("a", days: 3, 4)) == ["anna a 2", "anybody a 1"])

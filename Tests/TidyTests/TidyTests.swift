@@ -89,7 +89,7 @@ import Testing
     private static let longTypes = Ratchet(
         limit: 800,
         exceptions: [
-            "Handlers": 2_724,
+            "Handlers": 2_711,
             "IngestCore": 1_397,
             "MembershipCore": 820,
             "Scoring": 1_010,

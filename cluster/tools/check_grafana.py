@@ -111,12 +111,16 @@ def edit_history(node: Node, start: int) -> None:
     strike("new", "c", 320, 400)
     node.ask("DELETE", f"/history/strike/{strike('new', 'c', 500, 550)}")
     send("new", "c", {360: 17, 365: 18})
+    for metric in ("set", "t"):
+        send("room", metric, {-20: 1})
     node.ask("PATCH", "/devices/room/metrics/set", b'{"holds_for":"change"}')
     node.ask("PATCH", "/devices/room/metrics/error", b'{"formula":{"operation":"difference","of":["t","set"]}}')
     for second in (0, 100, 200):
         send("room", "set", {second: second})
         send("room", "t", {second + 10: 21, second + 50: 22})
     strike("room", "set", 100, 100)
+    strike("room", "t", 210, 210)
+    send("room", "t", {210: 23})
 
 
 def check_view(node: Node, place: str) -> None:
@@ -125,7 +129,7 @@ def check_view(node: Node, place: str) -> None:
     edit_history(node, start)
 
     def agrees(device: str, metric: str) -> bool:
-        export = node.ask("GET", f"/history?device_id={device}&type={metric}&from={start}&format=csv").decode()
+        export = node.ask("GET", f"/history?device_id={device}&type={metric}&from={start - 60}&format=csv").decode()
         rows = [line.split(",") for line in export.splitlines()[1:]]
         query = f"""SELECT to_char(time AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"') || ',' || value
             FROM point_readings WHERE device = '{device}' AND metric = '{metric}' ORDER BY time, value"""

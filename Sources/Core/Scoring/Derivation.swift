@@ -214,7 +214,7 @@ package struct Derivation: Sendable {
 
 extension Derivation.Operand {
     fileprivate init?(_ state: SeriesState) {
-        guard let time = state.time, !state.isStruck else { return nil }
+        guard let time = state.time, !state.hasVigil || state.vigil?.struckAt != time else { return nil }
         self.init(time: time, value: state.value)
         uploadedPace = state.detector.learnedInterval ?? (state.detector.knowsErrors ? 0 : .max)
         takeRhythm(of: state)

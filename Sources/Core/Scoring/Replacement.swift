@@ -53,7 +53,7 @@ struct Replacement {
             state.keepVigil { $0.rechecks[last].ties.note(value, holdingAt: time) }
         }
         if known.areBroken(by: state.value) { state.keepVigil { $0.isTied = true } }
-        if state.isStruck { state.keepVigil { $0.struckAt = nil } }
+        if state.vigil?.struckAt != nil { state.keepVigil { $0.struckAt = nil } }
         state.value = value
         state.amend(shown)
         open.series[series] = state

@@ -23,6 +23,14 @@ package struct Restudy: Sendable {
             _ = detector.verdict(on: arrival, of: series, isLate: false, &models)
         }
     }
+
+    fileprivate static func give(_ detector: DetectorState, _ struck: ReadingChoice.Key?, to state: inout SeriesState?)
+    {
+        let isNewest = state?.time == struck?.time && state?.value == struck?.value
+        state?.detector = detector
+        state?.keepVigil { $0.struckAt = isNewest ? struck?.time : nil }
+        state?.unsaved.noteNews()
+    }
 }
 
 extension SlotCore {
@@ -31,10 +39,7 @@ extension SlotCore {
     package mutating func adopt(_ detector: DetectorState, struck: ReadingChoice.Key? = nil, for name: Series) -> Bool {
         guard var open = takeOpen() else { return false }
         let isKnown = open.series.number(of: name) != nil
-        open.series[name]?.detector = detector
-        let isNewest = open.series[name].map { $0.time == struck?.time && $0.value == struck?.value } == true
-        open.series[name]?.keepVigil { $0.struckAt = isNewest ? struck?.time : nil }
-        open.series[name]?.unsaved.noteNews()
+        Restudy.give(detector, struck, to: &open.series[name])
         state = .open(open)
         return isKnown
     }

@@ -25,9 +25,6 @@ extension SeriesState {
     /// Whether the newest reading came after a clock went back, so that older ones seem to follow it.
     var isBehindStep: Bool { time.map { $0 < vigil?.timeBeforeStep ?? $0 } == true }
 
-    /// See `Vigil.struckAt`.
-    var isStruck: Bool { hasVigil && time != nil && vigil?.struckAt == time }
-
     /// The time for `NameCatalogue.hasEnded`. A clock that went back cannot show that a reading came before a removal.
     var heardForEnd: Instant {
         hasVigil && (isBehindStep || vigil?.hasOutlivedEnd == true) ? .distantFuture : lastHeard

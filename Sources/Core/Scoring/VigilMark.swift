@@ -17,7 +17,8 @@ enum VigilMark: String, CaseIterable {
         guard let vigil = state.vigil else { return state.limits }
         var marks: [(Self, Instant?)] = [
             (.step, state.isBehindStep ? vigil.timeBeforeStep : nil), (.tie, vigil.isTied ? .epoch : nil),
-            (.own, vigil.hasOutlivedEnd ? .epoch : nil), (.struck, state.isStruck ? .epoch : nil),
+            (.own, vigil.hasOutlivedEnd ? .epoch : nil),
+            (.struck, vigil.struckAt.flatMap { $0 == state.time ? .epoch : nil }),
         ]
         for span in vigil.rechecks.reversed() {
             let mark: Self = span.isBeforeStep ? .beforeStep : span.missedThrough == nil ? .gap : .missed

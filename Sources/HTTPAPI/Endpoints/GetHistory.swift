@@ -130,7 +130,7 @@ extension Handlers {
         let past =
             (try? await node.archive.settings(of: range.series)) ?? PointHistory(of: range.series, in: node.names)
         let measure = usual?.measure(set: past.steps.last?.terms.measure)
-        var sieve = ErrorSieve(ranges: past.validRanges, codes: usual?.errorCodes(of: measure) ?? [])
+        var sieve = past.sieve(usual ?? Usual(spans: []), for: measure)
         return points.map { sieve.isError($0.value, at: $0.time) }
     }
 

@@ -53,7 +53,15 @@ struct Archive: ArchiveService {
     }
 
     func settings(of series: Series) async throws(StoreError) -> PointHistory {
-        try await PointHistory(of: series, from: plantKeeper, first: firstReading)
+        var history = try await PointHistory(of: series, from: plantKeeper, first: firstReading)
+        let former = try await SeriesCourse.stretches(of: series, from: plantKeeper, first: firstReading).dropFirst()
+        guard !former.isEmpty else { return history }
+        let baselines = try await store.baselines(of: Array(Set(former.map(\.series))), on: localClock)
+        history.formerCodes = former.reversed().map { stretch in
+            let codes = baselines[stretch.series]?.errorCodes ?? []
+            return (stretch.range.upperBound, codes.map { stretch.conversions.reduce($0) { $1.reading($0) } })
+        }
+        return history
     }
 
     func summarise(_ series: Series, with summariser: Summariser) async throws(StoreError) -> Summariser {
@@ -100,7 +108,7 @@ struct Archive: ArchiveService {
         return log
     }
 
-    /// A derived reading falls with its operands, for as long as their values held.
+    /// A derived reading falls with its operands, until those have a value that counts.
     private func strikes(of series: Series, in range: Range<Instant>) async throws(StoreError) -> [JournalEntry] {
         var query = JournalQuery(.strike, in: range)
         (query.device, query.metric, query.limit) = (series.device, series.metric, JournalEntry.countMax)
@@ -108,12 +116,14 @@ struct Archive: ArchiveService {
         for metric in plantKeeper.names.formulas[series.device]?[series.metric]?.operands ?? [] {
             (query.metric, query.from) = (metric, min(.epoch, range.lowerBound))
             let own = try await store.journal(query).filter { $0.metric != nil }
+            let operand = Series(device: series.device, metric: metric)
             for var strike in own.sorted(by: { $0.span.upperBound > $1.span.upperBound }) {
-                let (operand, end) = (Series(device: series.device, metric: metric), strike.span.upperBound)
+                let (start, end) = (strike.span.lowerBound, strike.span.upperBound)
                 let rest = end..<max(end, range.upperBound)
                 let next = try await firstReading(of: operand, in: rest) ?? rest.upperBound
                 guard range.lowerBound < next else { break }
-                (strike.span, strike.body) = (strike.span.lowerBound..<next, [])
+                let corrected = try await StruckSpans([strike], of: operand, in: strike.span).firstSpared(in: store)
+                (strike.span, strike.body) = (start..<(corrected ?? next), [])
                 all.append(strike)
             }
         }
@@ -136,7 +146,7 @@ struct Archive: ArchiveService {
         of series: Series, in range: Range<Instant>, until isDone: () -> Bool = { false },
         _ read: (HistoryPart) async throws(StoreError) -> Void
     ) async throws(StoreError) {
-        let chain = try await SeriesCourse.stretches(of: series, plantKeeper.names.fittings, first: firstReading)
+        let chain = try await SeriesCourse.stretches(of: series, from: plantKeeper, first: firstReading)
         for (stretch, spans) in try await parts(of: chain, in: range) {
             do {
                 try await spans.forEachPart(in: store, until: isDone) { readings async throws(StoreError) in

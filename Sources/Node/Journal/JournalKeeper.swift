@@ -26,7 +26,8 @@ struct JournalKeeper: JournalService {
 
     func journal(_ query: JournalQuery) async throws(StoreError) -> [JournalEntry] {
         let plant = plantKeeper.plant
-        return try await store.journal(query).followingPlaces(in: plant).map(plant.today).filter {
+        let entries = StrikeFamily.listed(try await store.journal(query))
+        return entries.followingPlaces(in: plant).map(plant.today).filter {
             query.withWithdrawn || $0.withdrawal == nil
         }
     }
@@ -37,19 +38,29 @@ struct JournalKeeper: JournalService {
         if entry.id.isEmpty || !(entry.kind.widens || entry.kind == .signature) {
             entry.id = JournalEntry.id(using: &random)
         }
+        let copies = entry.kind == .strike && entry.link == nil ? try await family.copies(of: entry) : []
         guard try await store.add(entry) else { return nil }
         await journalGuard?.note(entry)
         try await restudy(after: entry)
+        for copy in copies { _ = try await add(copy) }
         return entry
     }
 
+    /// The given entry goes last, so that a repeat after a failure still finds it.
     func withdraw(_ entry: JournalEntry, by name: String) async throws(StoreError) {
+        let relatives = entry.kind == .strike ? try await family.relatives(of: entry) : []
+        for one in relatives + [entry] { try await mark(one, asWithdrawnBy: name) }
+        for one in relatives + [entry] { try await restudy(after: one) }
+    }
+
+    private var family: StrikeFamily { StrikeFamily(store: store, archive: archive, names: plantKeeper.names) }
+
+    private func mark(_ entry: JournalEntry, asWithdrawnBy name: String) async throws(StoreError) {
         try await store.withdraw(entry.id, Alarm.Remark(by: name, at: clock.instant, note: ""))
         var query = JournalQuery(entry.kind)
         (query.id, query.withWithdrawn) = (entry.id, true)
         // The given entry has today's names, and not the stored ones.
         for stored in try await store.journal(query) { await journalGuard?.note(stored) }
-        try await restudy(after: entry)
     }
 
     /// Has the owner of a struck series replace its detector by one that has seen only the readings that count.

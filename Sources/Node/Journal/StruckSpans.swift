@@ -31,6 +31,19 @@ struct StruckSpans {
         }
     }
 
+    /// The time of the first reading that counts among struck ones.
+    func firstSpared(in store: any Store) async throws(StoreError) -> Instant? {
+        var first: Instant?
+        do {
+            try await forEachPart(in: store, until: { first != nil }) { part async throws(StoreError) in
+                if case .spared(let points) = part { first = points.first?.time }
+            }
+        } catch {
+            guard error.code == .unknownSeries else { throw error }
+        }
+        return first
+    }
+
     /// Gives `read` the parts that count, oldest first. The last may be empty, and still shows whether the series is known.
     func forEachPart(
         in store: any Store, until isDone: () -> Bool, _ read: (Part) async throws(StoreError) -> Void

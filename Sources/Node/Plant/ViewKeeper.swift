@@ -54,7 +54,7 @@ struct ViewKeeper {
         var parts: [FittedSeries] = []
         for metric in metrics.union(try await store.device(device)?.metrics ?? []) {
             let series = Series(device: device, metric: metric)
-            let chain = try await SeriesCourse.stretches(of: series, fittings, first: archive.firstReading)
+            let chain = try await SeriesCourse.stretches(of: series, from: plantKeeper, first: archive.firstReading)
             parts += chain.enumerated().map { FittedSeries(metric, depth: $0, $1.series, in: $1.range, $1.conversions) }
         }
         return parts

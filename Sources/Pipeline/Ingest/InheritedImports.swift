@@ -7,32 +7,19 @@ enum InheritedImports {
     private static let sender = "anybody"
 
     /// Call it before the readings are stored. A repeated call adds nothing.
-    static func note(_ batches: some Sequence<ReadingBatch>, of log: LogID, in store: any JournalStore)
-        async throws(StoreError)
-    {
-        var (spans, receivedAt) = ([DeviceID: Range<Instant>](), Instant.distantFuture)
-        for batch in batches {
-            guard case let past = ImportLines.past(in: batch), !past.isEmpty else { continue }
-            spans.merge(past) { $0.joined(with: $1) }
-            receivedAt = min(receivedAt, batch.receivedAt)
+    static func note(_ batches: [ReadingBatch], of log: LogID, in store: any JournalStore) async throws(StoreError) {
+        var untold = batches.reduce(into: ImportedSpans()) { $0.add(ImportedSpans(pastIn: $1)) }
+        guard let whole = untold.whole else { return }
+        for told in try await store.journal(JournalQuery(.import, in: whole.span)).map(\.importedSpans) {
+            untold = untold.filter { !told.covers($1, of: $0) }
         }
-        guard let first = spans.values.first else { return }
-        let hour = CalendarUnit.hour.length
-        let query = JournalQuery(.import, in: spans.values.reduce(first) { $0.joined(with: $1) })
-        for told in try await store.journal(query)
-        where (0..<hour).contains(receivedAt.microseconds(since: told.remark.at)) {
-            for (device, span) in told.importedSpans where spans[device].map(span.joined) == span {
-                spans[device] = nil
-            }
-        }
-        guard !spans.isEmpty else { return }
-        var (entry, own) = (
-            JournalEntry(.import, Alarm.Remark(by: sender, at: receivedAt, note: "")), JournalQuery(.import)
-        )
-        entry.id = "\(log)-\(receivedAt.microseconds / hour)"
+        guard !untold.parts.isEmpty else { return }
+        var entry = JournalEntry(.import, Alarm.Remark(by: sender, at: whole.at, note: ""))
+        entry.id = "\(log)-\(whole.at.microseconds / CalendarUnit.hour.length)"
+        var own = JournalQuery(.import)
         own.id = entry.id
-        let earlier = try await store.journal(own).first?.importedSpans ?? [:]
-        entry.importedSpans = earlier.merging(spans) { $0.joined(with: $1) }
+        entry.importedSpans = try await store.journal(own).first?.importedSpans ?? ImportedSpans()
+        entry.importedSpans.add(untold)
         _ = try await store.add(entry)
     }
 }

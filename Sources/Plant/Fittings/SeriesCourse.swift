@@ -6,7 +6,9 @@ package enum SeriesCourse {
         package let series: Series
         package let range: Range<Instant>
         /// What brings its values into the unit of today's series, in this order.
-        package let conversions: [UnitConversion]
+        package internal(set) var conversions: [UnitConversion]
+        /// The unit of its values, if no conversion leads from there to today's.
+        var foreignUnit: String?
     }
 
     /// - Parameter first: Gives the time of a stored series' first reading in a range.

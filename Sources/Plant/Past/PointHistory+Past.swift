@@ -15,7 +15,7 @@ extension PointHistory {
         guard !changes.isEmpty || !fittings[series.device].isEmpty else { return }
         var history = PointHistory()
         let past = PastNames(plant, changes: changes, since: .epoch)
-        for stretch in try await SeriesCourse.stretches(of: series, fittings, first: first).reversed() {
+        for stretch in try await SeriesCourse.stretches(of: series, from: service, first: first).reversed() {
             let postings = try await Posting.all(of: stretch.series, past, fittings, first: first)
             // The metric may have got its meaning only with its present sensor.
             history.add(
@@ -34,7 +34,8 @@ extension PointHistory {
             let terms = Terms(
                 holding: text(.holdsFor(metric)).flatMap { Holding($0) },
                 measure: text(.measures(metric)).flatMap(Measure.init) ?? presumed,
-                formerUnit: text(.unit(metric)).flatMap { UnitConversion.areSame($0, lastUnit) ? nil : $0 })
+                formerUnit: stretch.foreignUnit
+                    ?? text(.unit(metric)).flatMap { UnitConversion.areSame($0, lastUnit) ? nil : $0 })
             set(terms, from: span.lowerBound)
             for (from, range) in posting.validRanges where from < span.upperBound {
                 let shown = stretch.conversions.reduce(range) { $0?.converted($1) }

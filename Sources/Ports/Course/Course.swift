@@ -25,6 +25,8 @@ package struct Course: Sendable {
     private static let statesMin = 8
     /// A digest's readings count as evenly spaced if their mean pause is within this part of the usual one.
     private static let evenPart = 0.05
+    /// A digest hides the steps from which `Pace` learns a heartbeat. Beyond this pause, that would move a later gap.
+    private static let evenPauseMax: Int64 = 30_000_000
 
     private let holding: Holding?
     private let aliveUntil: Instant
@@ -57,7 +59,7 @@ package struct Course: Sendable {
 
     func isEven(_ span: SpanDigest) -> Bool {
         let usual = Double(pace.usual)
-        return span.count > 1 && span.pause > 0 && holding == nil
+        return span.count > 1 && (1...Self.evenPauseMax).contains(span.pause) && holding == nil
             && abs(Double(span.pause) - usual) <= Self.evenPart * usual
     }
 

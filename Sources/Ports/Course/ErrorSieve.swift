@@ -5,14 +5,20 @@ package struct ErrorSieve: Sendable {
     /// Each with the time from which it held, oldest first.
     package typealias Ranges = [(from: Instant, range: ValidRange?)]
 
+    /// The codes of earlier sensors, each with the time until which it served, oldest first.
+    package typealias FormerCodes = [(until: Instant, codes: [Double])]
+
     private var valid: ValidRange?
     private var coming: Ranges.SubSequence
     private var changesAt = Instant.distantPast
-    private let codes: [Double]
+    private var codes: [Double] = []
+    private var sensors: FormerCodes.SubSequence
     private var measured: Double?
 
     /// - Parameter codes: See `Usual.errorCodes`.
-    package init(ranges: Ranges, codes: [Double]) { (coming, self.codes) = (ranges[...], codes) }
+    package init(ranges: Ranges, codes: [Double], former: FormerCodes = []) {
+        (coming, sensors) = (ranges[...], (former + [(.distantFuture, codes)])[...])
+    }
 
     package init(valid: ValidRange?, codes: [Double]) { self.init(ranges: [(.distantPast, valid)], codes: codes) }
 
@@ -36,6 +42,8 @@ package struct ErrorSieve: Sendable {
 
     private mutating func advance(to time: Instant) {
         while let next = coming.first, next.from <= time { valid = coming.removeFirst().range }
-        changesAt = coming.first?.from ?? .distantFuture
+        while sensors.count > 1, sensors[sensors.startIndex].until <= time { sensors.removeFirst() }
+        codes = sensors.first?.codes ?? []
+        changesAt = min(coming.first?.from ?? .distantFuture, sensors.first?.until ?? .distantFuture)
     }
 }

@@ -68,7 +68,8 @@ struct LeapSieve: Sendable {
         if isOfOtherMeter(rise) { needed = max(needed, rise.amount / (Self.resetTimes * Double(max(1, length)))) }
         if rise.amount > 0 || movedAt == nil { movedAt = end }
         let goesOn = suspects.last.map {
-            $0.after.readings < Self.readingsAfter && rise.amount <= Self.times * $0.rise.amount
+            $0.after.readings < Self.readingsAfter && ($0.after.rises == 0 || $0.after.rate > $0.needed)
+                && rise.amount <= Self.times * $0.rise.amount
         }
         let isSuspect =
             needed > rate && goesOn != true && (rate > 0 || suspects.isEmpty) && suspects.count < Self.suspectsMax

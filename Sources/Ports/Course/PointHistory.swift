@@ -18,6 +18,7 @@ package struct PointHistory: Sendable {
     package private(set) var steps: [(from: Instant, terms: Terms)] = []
     /// In the unit of the point's history.
     package var validRanges: ErrorSieve.Ranges = []
+    package var formerCodes: ErrorSieve.FormerCodes = []
 
     package init() {}
 
@@ -31,6 +32,16 @@ package struct PointHistory: Sendable {
     /// Takes the terms oldest first.
     package mutating func set(_ terms: Terms, from time: Instant) {
         if steps.last?.terms != terms { steps.append((steps.isEmpty ? .distantPast : time, terms)) }
+    }
+
+    /// - Parameter usual: Of today's sensor.
+    package func sieve(_ usual: Usual, for measure: Measure?) -> ErrorSieve {
+        let former = formerCodes.map { until, codes in
+            var own = usual
+            own.errorCodes = codes
+            return (until, own.errorCodes(of: measure))
+        }
+        return ErrorSieve(ranges: validRanges, codes: usual.errorCodes(of: measure), former: former)
     }
 
     /// The time around a step in which the unit was the same.

@@ -10,7 +10,7 @@ package struct PointReading {
         package let course: Course
         fileprivate let measure: Measure?
         fileprivate let formerUnit: String?
-        fileprivate let unitEnd: Instant
+        fileprivate let unitSpan: Range<Instant>
     }
 
     /// Oldest first.
@@ -38,10 +38,10 @@ package struct PointReading {
             }
             parts.append(
                 Part(
-                    range: own, window: window.clamped(to: unitSpan.lowerBound ..< .distantFuture),
-                    sieve: ErrorSieve(ranges: history.validRanges, codes: usual.errorCodes(of: measure)),
+                    range: own, window: window,
+                    sieve: history.sieve(usual, for: measure),
                     course: Course(holding: terms.holding, lastHeard: row?.lastHeard), measure: measure,
-                    formerUnit: terms.formerUnit, unitEnd: unitSpan.upperBound))
+                    formerUnit: terms.formerUnit, unitSpan: unitSpan))
         }
     }
 
@@ -53,7 +53,7 @@ package struct PointReading {
             var summariser = Summariser(
                 part.range, by: period, on: archive.localClock, sieve: part.sieve, course: part.course,
                 measure: part.measure, periodsMax: periodsMax)
-            (summariser.window, summariser.unitEnd) = (part.window, part.unitEnd)
+            (summariser.window, summariser.unitSpan) = (part.window, part.unitSpan)
             summariser = try await archive.summarise(series, with: summariser)
             summariser.finish(at: now)
             summary.add(summariser) { period in

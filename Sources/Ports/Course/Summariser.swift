@@ -66,8 +66,8 @@ package struct Summariser: ReadingSink {
     package private(set) var gaps: [Range<Instant>] = []
     package let range: Range<Instant>
     package var window: Range<Instant>
-    /// A total from this time on is in another unit.
-    var unitEnd = Instant.distantFuture
+    /// A value from outside this time is in another unit.
+    var unitSpan = Instant.distantPast ..< .distantFuture
     /// What brings the readings of the window into the unit of the series.
     package var conversions: [UnitConversion] = []
     package private(set) var meter: Meter
@@ -139,12 +139,12 @@ package struct Summariser: ReadingSink {
 
     /// - Returns: Whether the time is in the range.
     private mutating func advance(to value: Double, at time: Instant) -> Bool {
-        if time < range.lowerBound { earlier = value }
+        if time < range.lowerBound, unitSpan.contains(time) { earlier = value }
         if range.contains(time), periods.last?.span.contains(time) != true {
             periods.append(PeriodSummary(unit.period(around: time, on: clock), first: value))
         }
         if let stay = course.take(value, at: time) { take(stay) }
-        if time < unitEnd { meter.take(value, at: time) }
+        if unitSpan.contains(time) { meter.take(value, at: time) }
         return range.contains(time)
     }
 
@@ -155,9 +155,14 @@ package struct Summariser: ReadingSink {
 
     /// Only the last two periods can have a part of it.
     private mutating func weigh(_ stay: Course.Stay) {
-        if stay.span.upperBound < stay.next, stay.gap.overlaps(range), gaps.count < Course.gapsMax {
-            gaps.append(stay.gap.clamped(to: range))
+        let isForeign = stay.span.lowerBound < unitSpan.lowerBound
+        var gap = stay.gap
+        if isForeign {
+            let start = max(range.lowerBound, stay.span.upperBound)
+            gap = stay.next.microseconds(since: start) > Course.gapMin ? range.lowerBound..<stay.next : start..<start
         }
+        if gap.overlaps(range), gaps.count < Course.gapsMax { gaps.append(gap.clamped(to: range)) }
+        guard !isForeign else { return }
         for index in max(0, periods.count - 2)..<periods.count {
             periods[index].overTime.add(stay, in: periods[index].span.clamped(to: range))
         }

@@ -6,7 +6,7 @@ package import Telemetry
 package struct ImportLines: Sendable {
     private struct Line {
         var entry: JournalEntry
-        var spans: [DeviceID: Range<Instant>] = [:]
+        var spans = ImportedSpans()
         /// They count the changes, and those that the store has.
         var revision = 0
         var written = 0
@@ -25,24 +25,8 @@ package struct ImportLines: Sendable {
 
     package init() {}
 
-    /// The times of each device's readings that are history, or older than any buffer of an agent.
-    package static func past(in batch: ReadingBatch) -> [DeviceID: Range<Instant>] {
-        let age = batch.holdsHistory ? ReadingBatch.historyAge : ReadingBatch.bufferedAgeMax
-        let edge = batch.receivedAt.advanced(byMicroseconds: -age)
-        guard batch.times.contains(where: { $0 < edge }) else { return [:] }
-        var ends = batch.series.map { _ in (first: Instant.distantFuture, last: Instant.distantPast) }
-        for (number, time) in zip(batch.seriesIndices, batch.times) where time < edge {
-            let old = ends[Int(number)]
-            ends[Int(number)] = (min(old.first, time), max(old.last, time))
-        }
-        let spans = zip(batch.series, ends).filter { $1.first <= $1.last && !$0.device.isOfDemo }
-        return Dictionary(spans.map { ($0.device, $1.first..<$1.last.advanced(byMicroseconds: 1)) }) {
-            $0.joined(with: $1)
-        }
-    }
-
     package mutating func note(
-        _ spans: [DeviceID: Range<Instant>], by sender: String, at now: Instant, id: () -> String
+        _ spans: ImportedSpans, by sender: String, at now: Instant, id: () -> String
     ) {
         forget(at: now)
         let isFull = lines.count >= Self.waitingMax
@@ -54,7 +38,7 @@ package struct ImportLines: Sendable {
             (own, open[sender], lines[entry.id]) = (entry.id, entry.id, Line(entry: entry))
         }
         guard let own else { return }
-        lines[own]?.spans.merge(spans) { $0.joined(with: $1) }
+        lines[own]?.spans.add(spans)
         lines[own]?.revision += 1
     }
 
@@ -70,7 +54,8 @@ package struct ImportLines: Sendable {
     package mutating func noteWritten(_ id: String, revision: Int) { lines[id]?.written = revision }
 
     private func isOpen(_ line: Line, at now: Instant) -> Bool {
-        (0..<Self.openFor).contains(now.microseconds(since: line.entry.remark.at)) && line.spans.count < Self.devicesMax
+        (0..<Self.openFor).contains(now.microseconds(since: line.entry.remark.at))
+            && line.spans.parts.count < Self.devicesMax
     }
 
     private mutating func forget(at now: Instant) {

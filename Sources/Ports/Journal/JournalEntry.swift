@@ -6,6 +6,7 @@ package struct JournalEntry: Hashable, Sendable {
     package enum Kind: String, Sendable, CaseIterable {
         case note
         /// The readings of a series in the span count nowhere. For a strike without a metric, see `strikes(_:at:)`.
+        /// In a copy for another series, `link` is the id of the person's strike.
         case strike
         /// For a whole device, `link` is its id, and `place` is where it was.
         case deletion
@@ -53,36 +54,16 @@ package struct JournalEntry: Hashable, Sendable {
     package var span: Range<Instant>
     package var readings: Readings?
     /// The author, the time of writing, and the text or reason.
-    package let remark: Alarm.Remark
+    package var remark: Alarm.Remark
     /// Who took the entry back. It stays on record.
     package var withdrawal: Alarm.Remark?
 
     /// For a strike, the `StruckReadings`. Without them it covers its whole span.
     package var body: [UInt8] = []
 
-    /// The times of each device's imported readings.
-    package var importedSpans: [DeviceID: Range<Instant>] {
-        get {
-            var spans: [DeviceID: Range<Instant>] = [:]
-            try? body.withUnsafeBytes { bytes in
-                var reader = ByteReader(bytes)
-                while !reader.isAtEnd {
-                    let device = DeviceID(unchecked: try reader.readString("device", utf8CountMax: reader.remaining))
-                    let (from, to) = (try reader.readInt64(), try reader.readInt64())
-                    spans[device] = Instant(microseconds: from)..<Instant(microseconds: max(from, to))
-                }
-            }
-            return spans
-        }
-        set {
-            var writer = ByteWriter()
-            for (device, span) in newValue.sorted(by: { $0.key < $1.key }) {
-                writer.write(string: device.text)
-                for time in [span.lowerBound, span.upperBound] { writer.write(time.microseconds) }
-            }
-            body = writer.bytes
-            span = newValue.values.reduce(newValue.values.first ?? span) { $0.joined(with: $1) }
-        }
+    package var importedSpans: ImportedSpans {
+        get { ImportedSpans(body) }
+        set { (body, span) = (newValue.bytes, newValue.whole?.span ?? span) }
     }
 
     package static let textBytesMax = 4_096

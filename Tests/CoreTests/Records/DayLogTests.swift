@@ -107,7 +107,8 @@ struct DayLogTests {
     @Test func aStrikeCoversOnlyItsOwnReadings() {
         let own: Readings = [(0, 5), (60, 5), (120, 5), (120, 6), (180, 6), (200, -127), (900, 5), (901, 5), (902, 5)]
         let struck = own.reduce(into: StruckReadings()) { $0.add($1.value, shownAs: $1.value, at: time($1.second)) }
-        let all = (-10...1_000).flatMap { second in [-127.0, 5, 6].map { (second: second, value: $0) } }
+        var all: Readings = []
+        for second in -10...1_000 { for value in [-127.0, 5, 6] { all.append((second, value)) } }
         #expect(
             all.filter { StruckReadings(struck.bytes).contains($0.value, at: time($0.second)) }.elementsEqual(
                 own, by: ==))

@@ -14,7 +14,8 @@ struct ImportLinesTests {
         let series = Series(device: DeviceID(unchecked: device), metric: Metric(unchecked: "t"))
         let batch = ReadingBatch(
             receivedAt: time(now), readings: seconds.map { Reading(series: series, time: time($0), value: 1) })
-        guard case let spans = ImportLines.past(in: isHistory ? batch.markedAsHistory() : batch), !spans.isEmpty else {
+        guard case let spans = ImportedSpans(pastIn: isHistory ? batch.markedAsHistory() : batch), !spans.parts.isEmpty
+        else {
             return
         }
         lines.note(spans, by: name, at: time(now)) { "\(name) \(now)" }
@@ -46,13 +47,24 @@ struct ImportLinesTests {
         send("a", [-7_000], at: 3_600)
         let (later, none) = (write(), write())
         #expect(later.map(\.id) == first.map(\.id) + ["Anna 3600"] && none.isEmpty)
-        let lengths = later[0].importedSpans.map { "\($0) \($1.length / 1_000_000)" }
+        let lengths = later[0].importedSpans.parts.map { "\($0) \($1[0].span.length / 1_000_000)" }
         #expect(lengths.sorted() == ["a 1000", "b 0"])
+    }
+
+    @Test mutating func readingsThatLieOrArriveApartAreParts() {
+        send("a", [-70 * Self.day, -9_000], at: 0)
+        send("a", [-8_000], at: 61)
+        #expect(write()[0].importedSpans.parts.values.joined().map(\.at) == [0, 0, 61].map(time))
+        send("a", (1...30).map { -2 * $0 * Self.day }, at: 70)
+        let all = write()[0].importedSpans
+        #expect(all.parts.values.joined().count == 12)
+        let oldest = time(-60 * Self.day)
+        #expect(all.covers(ImportedSpans.Part(oldest..<oldest, at: time(70)), of: DeviceID(unchecked: "a")))
     }
 
     @Test mutating func whileTheStoreIsAwayTheEntriesStopGrowingInNumberAndLoseNothing() {
         for hour in 0..<1_500 { send("d\(hour)", [-9_000], at: 3_600 * hour, by: "key \(hour % 1_200)") }
         let all = write()
-        #expect(all.count == 1_001 && all.reduce(0) { $0 + $1.importedSpans.count } == 1_500)
+        #expect(all.count == 1_001 && all.reduce(0) { $0 + $1.importedSpans.parts.count } == 1_500)
     }
 }

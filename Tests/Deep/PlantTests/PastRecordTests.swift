@@ -85,6 +85,71 @@ extension Serial {
             #expect(points.map { $0["value"] as? Int } == (25..<49).map { $0 % 5 })
         }
 
+        private func strike(_ device: String, hour: Int) throws -> String {
+            let time = Self.start + hour * Self.hour
+            let body = #"{"device_id":"\#(device)","type":"t","from":\#(time),"to":\#(time),"reason":"Loose"}"#
+            return try #require(try root.must("POST", "/history/strike", body)["id"] as? String)
+        }
+
+        private func replace(_ old: String, by new: String, day: Int) throws {
+            try root.must("POST", "/devices/\(old)/replace", #"{"by":"\#(new)","at":\#(Self.start + day * Self.day)}"#)
+        }
+
+        @Test func aStrikeOutlastsItsFormulaAndYieldsToACorrectedOperand() throws {
+            for type in ["t", "u"] { try send("a", type, [(Self.start - Self.hour, 1)]) }
+            try root.must("PATCH", "/devices/a/metrics/x", #"{"formula":{"operation":"difference","of":["t","u"]}}"#)
+            let rows = hourly(days: 2) { $0 % 24 == 5 ? 90 : 5 }.map {
+                SetupClient.message("a", $0, [("t", $1), ("u", 1)])
+            }
+            try root.must("POST", "/data", "[\(rows.joined(separator: ","))]")
+            try node.expect("the derived readings") {
+                try root.ask("GET", "/history?device_id=a&type=x&\(Self.march)").text.ranges(of: ":89").count == 2
+            }
+            let ids = try [5, 29].map { try strike("a", hour: $0) }
+            try send("a", "t", [(Self.start + 5 * Self.hour, 7)])
+            try node.expect("the corrected result") { try summed("max", "a", "x") == [6, 4] }
+            try root.must("PATCH", "/devices/a/metrics/x", #"{"formula":null}"#)
+            #expect(try summed("max", "a", "x") == [6, 4] && corrections().count { $0 == "strike" } == 2)
+            try root.must("DELETE", "/history/strike/\(ids[1])")
+            #expect(try summed("max", "a", "x") == [6, 89])
+        }
+
+        @Test func aReplacedSensorKeepsItsErrorsUnitsAndStrikes() throws {
+            let values = [5: 50.0, 9: -127]
+            try send("old", "t", hourly(days: 2) { values[$0] ?? ($0 < 24 ? 4 : 41) })
+            try send("new", "t", hourly { _ in 280 }.suffix(24))
+            for (device, unit) in ["old": "°C", "new": "K"] {
+                try root.must("PATCH", "/devices/\(device)/metrics/t", #"{"unit":"\#(unit)"}"#)
+            }
+            try root.must(
+                "PATCH", "/devices/old/metrics/t?since=\(Self.start + Self.day)&reason=Typo", #"{"unit":"°F"}"#)
+            try replace("old", by: "new", day: 2)
+            _ = try strike("new", hour: 5)
+            #expect(try summed("max", "new") == [277.15, 278.15, 280] && summed("max", "old") == [4, 41])
+            #expect(try summed("count", "new") == [22, 24, 24] && logged("count").contains(22))
+        }
+
+        @Test func aGapGoesOnOverAChangeOfUnit() throws {
+            try send(
+                "a", "t", hourly { Double($0 % 2) + 3 }.filter { !(30..<50).contains(($0.0 - Self.start) / Self.hour) })
+            try root.must("PATCH", "/devices/a/metrics/t", #"{"unit":"°C"}"#)
+            try root.must(
+                "PATCH", "/devices/a/metrics/t?since=\(Self.start + 40 * Self.hour)&reason=Typo", #"{"unit":"°F"}"#)
+            let gaps = try root.ask(
+                "GET", "/history/gaps?device_id=a&type=t&from=\(Self.start)&to=\(Self.start + 60 * Self.hour)")
+            #expect(gaps.text.matches(of: /-(\d\dT\d\d)/).map(\.1) == ["02T06", "02T16", "02T16", "03T02"])
+        }
+
+        @Test func anImportAfterTheSigningIsAnAddendumButNoneInAMonthThatItSkips() throws {
+            try send("a", "t", [(Self.start - 20 * Self.day, 1), (Self.start + 50 * Self.day, 1)])
+            #expect(try corrections() == [])
+            try send("a", "t", [(Self.start, 1)])
+            try root.must("POST", "/report/sign", #"{"month":"2025-03"}"#)
+            try send("a", "t", [(Self.start + Self.hour, 2)])
+            let page = try root.ask("GET", "/report?month=2025-03&format=html").text
+            #expect(page.ranges(of: "Readings were imported").count == 2)
+        }
+
         @Test func summariesAndChartsUseTheSettingsOfTheirTime() throws {
             try send("a", "t", hourly { $0 == 30 ? 50 : 4 })
             let later = #"{"valid":{"high":20},"holds_for":"30m"}"#

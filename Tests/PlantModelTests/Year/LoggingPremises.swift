@@ -123,7 +123,7 @@ final class LoggingPremises: CorePremises, LoggedPremises {
         all += new.map { ($0.time, $0.value) }.filter { one in !all.contains { $0 == one } }
         records.readings[sensor.series] = all.sorted { $0 < $1 }
         let batch = ReadingBatch(receivedAt: flock.time(), readings: new).markedAsHistory()
-        records.imports.note(ImportLines.past(in: batch), by: "", at: flock.time()) { [flock] in "\(flock.time())" }
+        records.imports.note(ImportedSpans(pastIn: batch), by: "", at: flock.time()) { [flock] in "\(flock.time())" }
     }
 
     func log(of place: String?, on node: Int) async throws -> LogText {

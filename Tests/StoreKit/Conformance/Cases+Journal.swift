@@ -47,7 +47,8 @@ extension ConformanceCase {
         var entry = JournalEntry(.import, Alarm.Remark(by: "Bo", at: Make.time(0), note: ""))
         entry.id = "i"
         for (device, start): (String, Int64) in [("a", -50), ("b", -90)] {
-            entry.importedSpans[Make.series(device).device] = Make.time(start)..<Make.time(start + 10)
+            let part = ImportedSpans.Part(Make.time(start)..<Make.time(start + 10), at: Make.time(0))
+            entry.importedSpans.add(part, of: Make.series(device).device)
             #expect(try await store.add(entry))
         }
         #expect(try await store.journal(JournalQuery(.import, in: Make.time(-90)..<Make.time(-85))) == [entry])

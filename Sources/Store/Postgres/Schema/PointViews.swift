@@ -47,7 +47,8 @@ enum PointViews {
             END LOOP;
             RETURN false;
         END $$;
-        CREATE OR REPLACE FUNCTION next_reading(of_device text, of_metric text, since timestamptz)
+        CREATE OR REPLACE FUNCTION next_reading(
+            of_device text, of_metric text, start timestamptz, finish timestamptz, body bytea)
         RETURNS timestamptz LANGUAGE plpgsql STABLE PARALLEL SAFE SET search_path FROM CURRENT
         SET plan_cache_mode = force_custom_plan AS $$
         DECLARE
@@ -55,16 +56,18 @@ enum PointViews {
                 WHERE devices.name = of_device AND series.metric = of_metric);
         BEGIN
             RETURN coalesce(
-                (SELECT time FROM readings WHERE series = own AND time >= since AND time < since + INTERVAL '2 days'
+                (SELECT time FROM readings WHERE series = own AND time >= start AND time < finish
+                    AND length(body) > 0 AND NOT is_struck(body, time, value) ORDER BY time LIMIT 1),
+                (SELECT time FROM readings WHERE series = own AND time >= finish AND time < finish + INTERVAL '2 days'
                     ORDER BY time LIMIT 1),
-                (SELECT time FROM readings WHERE series = own AND time >= since ORDER BY time LIMIT 1), 'infinity');
+                (SELECT time FROM readings WHERE series = own AND time >= finish ORDER BY time LIMIT 1), 'infinity');
         END $$;
         ALTER TABLE journal ALTER COLUMN body SET STORAGE EXTERNAL;
 
         """
 
-    /// A strike on a sensor also covers the readings of those that it has replaced. A derived reading falls with its
-    /// operands, for as long as their values held. `struck.times` spares most readings the closer look.
+    /// A strike on a sensor also covers the readings of those that it has replaced. A derived series lapses until its
+    /// struck operand has a value that counts. `struck.times` spares most readings the closer look.
     private static let views = """
         CREATE VIEW point_sensors AS
             SELECT device, metric, depth, sensor, sensor_metric, start, finish, scale, shift FROM fitted_series
@@ -77,10 +80,10 @@ enum PointViews {
                 strike.metric IS NULL AS is_stepped
             FROM point_sensors AS part JOIN journal AS strike ON strike.device = part.sensor COLLATE "default"
             WHERE strike.kind = 'strike' AND strike.withdrawn IS NULL
-                AND coalesce(strike.metric = part.sensor_metric COLLATE "default", true)
-            UNION ALL
+                AND coalesce(strike.metric = part.sensor_metric COLLATE "default", true);
+        CREATE VIEW point_lapses AS
             SELECT part.device, part.metric, part.depth, strike.start,
-                next_reading(strike.device, strike.metric, strike.finish), NULL, false
+                next_reading(strike.device, strike.metric, strike.start, strike.finish, strike.body) AS finish
             FROM point_sensors AS part
             JOIN device_names AS formula
                 ON formula.device = part.sensor AND formula.metric = part.sensor_metric AND formula.field = 'formula'
@@ -96,8 +99,11 @@ enum PointViews {
             CROSS JOIN LATERAL (
                 SELECT range_agg(tstzrange(start, finish)) AS times FROM point_strikes
                 WHERE device = part.device AND metric = part.metric AND depth <= part.depth) AS struck
+            CROSS JOIN LATERAL (
+                SELECT range_agg(tstzrange(start, finish)) AS times FROM point_lapses
+                WHERE device = part.device AND metric = part.metric AND depth <= part.depth) AS lapsed
             JOIN readings ON readings.series = series.id AND readings.time >= part.start AND readings.time < part.finish
-            WHERE CASE WHEN struck.times @> readings.time THEN NOT EXISTS (
+            WHERE CASE WHEN lapsed.times @> readings.time THEN false WHEN struck.times @> readings.time THEN NOT EXISTS (
                 SELECT FROM point_strikes
                 WHERE device = part.device AND metric = part.metric AND depth <= part.depth
                     AND start <= readings.time AND readings.time < finish
