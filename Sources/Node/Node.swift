@@ -121,7 +121,8 @@ package final class Node: Service, SourceNode {
             standing: standing, scoring: scoring, peers: peers, fills: drivers.fills,
             inactiveAfter: settings.inactiveAfter)
         publisher = Publisher(owner: standing.owner, store: store, scoring: scoring, peers: peers)
-        archive = Archive(store: store, desk: desk, plantKeeper: plantKeeper, localClock: settings.wallClock)
+        let archive = Archive(store: store, desk: desk, plantKeeper: plantKeeper, localClock: settings.wallClock)
+        self.archive = archive
         records = JournalKeeper(
             store: store, eraser: eraser, journalGuard: drivers.storeGuard?.journal, scoring: scoring, peers: peers,
             plantKeeper: plantKeeper, archive: archive, intake: reception)

@@ -1,5 +1,5 @@
 import Plant
-import Ports
+package import Ports
 import Telemetry
 
 /// Says what belongs in a log: all that concerns a device while that was in the log's places.
@@ -98,5 +98,13 @@ struct LogScope {
     private func has(_ device: DeviceID, from: Instant, through: Instant) -> Bool {
         let stays = past.stays(of: device).filter { has($0.value) }.map(\.span) + (postings[device] ?? [])
         return stays.contains { from < $0.upperBound && $0.lowerBound <= through && $0.overlaps(span) }
+    }
+}
+
+extension [JournalEntry] {
+    /// A list shows the copy of a strike only where the person's own entry does not tell the same.
+    package var withoutCopies: [JournalEntry] {
+        let isInForce = Dictionary(map { ($0.id, $0.withdrawal == nil) }) { first, _ in first }
+        return filter { $0.kind != .strike || $0.link.flatMap { isInForce[$0] } != ($0.withdrawal == nil) }
     }
 }

@@ -28,9 +28,6 @@ package struct ReportWriter: Sendable {
         let past = PastNames(state, changes: try await plant.allChanges(since: start), since: start)
         var scope = LogScope(areas ?? [Place(place ?? "")], in: span, past, state.names)
         var report = Report(place: place, span: span, clock: clock, made: source.time, names: state.names)
-        let drops = try await source.journal(JournalQuery(.retention, in: span)).map(\.span.upperBound)
-        let kept = drops.reduce(keptFrom ?? .distantPast, max)
-        report.dropped = kept > span.lowerBound ? span.lowerBound..<min(kept, span.upperBound) : nil
         var changes = LimitChanges(try await PastLimits(state, from: plant), in: span)
         let postings = try await postings(in: &scope, past, state.names.fittings)
         let orders = postings.prefix(Self.seriesMax).map { LineReader.Order($0, of: $1, changes.add($0), for: report) }
@@ -41,10 +38,21 @@ package struct ReportWriter: Sendable {
         report.isCut = postings.count > Self.seriesMax || report.series.contains(where: \.log.isCut)
         try await addAlarms(to: &report, scope)
         try await addEntries(to: &report, scope)
+        report.dropped = try await dropped(in: report, keptFrom: keptFrom)
         report.borrowings = state.borrowings(from: .whole).filter(scope.has)
         report.settingChanges = past.edits.compactMap(scope.shown)
         report.limitChanges = changes.rows(audit: try await source.audit(limit: Report.rowsMax), isWhole: scope.isWhole)
         return report
+    }
+
+    /// The days that retention has taken, up to the first that a later import has brought back.
+    private func dropped(in report: Report, keptFrom: Instant?) async throws(StoreError) -> Range<Instant>? {
+        let imports = report.entries.filter { $0.kind == .import }.flatMap { $0.importedSpans.parts.values.joined() }
+        let ends = try await source.journal(JournalQuery(.retention, in: report.span)).map { drop in
+            imports.filter { $0.at > drop.remark.at }.map(\.span.lowerBound).reduce(drop.span.upperBound, min)
+        }
+        let (kept, span) = (ends.reduce(keptFrom ?? .distantPast, max), report.span)
+        return kept > span.lowerBound ? span.lowerBound..<min(kept, span.upperBound) : nil
     }
 
     private func postings(in scope: inout LogScope, _ past: PastNames, _ fittings: Fittings) async throws(StoreError)
@@ -79,10 +87,11 @@ package struct ReportWriter: Sendable {
         (asked.limit, asked.withWithdrawn) = (JournalEntry.countMax, true)
         let listed = Set(report.alarms.map(\.id.address))
         let all = try await source.journal(asked)
-        let entries = all.reversed().compactMap { listed.contains($0.link ?? "") ? $0 : scope.shown($0) }
+        let entries = all.reversed().compactMap { listed.contains($0.link ?? "") ? $0 : scope.shown($0) }.withoutCopies
         // The spans that a source has noted give way to all other entries.
         var excess = entries.count - Report.rowsMax
-        report.isCut = report.isCut || excess >= 0 || all.count >= asked.limit
+        let hasOverflown = all.contains { $0.kind == .import && $0.body.isEmpty }
+        report.isCut = report.isCut || excess >= 0 || all.count >= asked.limit || hasOverflown
         report.entries = entries.filter {
             guard excess > 0, $0.kind == .note, !$0.span.isEmpty else { return true }
             excess -= 1

@@ -82,10 +82,16 @@ package enum JournalTable {
             """, [.time(.epoch), .time(time)])
     }
 
-    static func hasRoom(for kind: JournalEntry.Kind, _ connection: some SQLConnection) throws -> Bool {
-        let traces = JournalEntry.Kind.traces
-        let alike = "kind \(traces.contains(kind) ? "IN" : "NOT IN") (\(list(traces)))"
-        return try connection.int64("SELECT count(*) FROM journal WHERE \(alike)") ?? 0 < JournalEntry.countMax
+    /// The traces that find no room widen one import without devices, so that the logs of their times say that they are cut.
+    static func admits(_ entry: JournalEntry, _ connection: some SQLConnection) throws -> Bool {
+        let (traces, isTrace) = (JournalEntry.Kind.traces, JournalEntry.Kind.traces.contains(entry.kind))
+        let count = try connection.int64(
+            "SELECT count(*) FROM journal WHERE kind \(isTrace ? "IN" : "NOT IN") (\(list(traces)))")
+        guard count ?? 0 >= JournalEntry.countMax else { return true }
+        var overflow = JournalEntry(.import, entry.remark)
+        (overflow.id, overflow.span) = ("overflow", entry.span)
+        if isTrace, try !widen(overflow, connection) { try insert(overflow, connection) }
+        return false
     }
 
     private static func list(_ kinds: Set<JournalEntry.Kind>) -> String {
@@ -137,7 +143,7 @@ extension SQLStore {
     package func add(_ entry: JournalEntry) async throws(StoreError) -> Bool {
         try await write("writing into the journal") { connection in
             if entry.kind.widens, try JournalTable.widen(entry, connection) { return true }
-            guard try JournalTable.hasRoom(for: entry.kind, connection) else { return false }
+            guard try JournalTable.admits(entry, connection) else { return false }
             try JournalTable.insert(entry, connection)
             return true
         }

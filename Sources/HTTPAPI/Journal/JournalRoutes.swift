@@ -2,6 +2,7 @@ import HTTPServer
 import HTTPTypes
 import Plant
 import Ports
+import Reports
 import Telemetry
 
 /// `/notes`, `/work` and `/views`: what people put on record.
@@ -172,7 +173,7 @@ extension Handlers {
                 && (alarm == nil || entry.link == alarm) && entry.remark.at >= since ?? .distantPast
         }
         var json = JSONWriter()
-        json.array(chosen.prefix(limit)) { $0.write($1) }
+        json.array(chosen.withoutCopies.prefix(limit)) { $0.write($1) }
         var answer = Answer(json: json, headers: [.cacheControl: "no-store"])
         if all.count == asked.limit { answer.headers[.truncated] = "\(all.count)" }
         return answer
@@ -212,7 +213,10 @@ extension JSONWriter {
                 switch entry.kind {
                 case .note: ["at": from, "to": entry.span.isEmpty ? nil : to, "text": text, "alarm": entry.link]
                 case .strike, .deletion, .import, .retention:
-                    ["from": from, "to": to, "reason": text, "deleted_device": entry.link]
+                    [
+                        "from": from, "to": to, "reason": text,
+                        "deleted_device": entry.kind == .strike ? nil : entry.link,
+                    ]
                 case .signature: ["from": from, "to": to, "digest": entry.link]
                 case .work: ["from": from, "until": to, "note": text]
                 case .replacement: ["at": from, "replaced_by": entry.link, "note": text]

@@ -52,6 +52,20 @@ struct Archive: ArchiveService {
         return struck
     }
 
+    /// The same readings, by the sensors that have stored them.
+    func struck(bySensorOf series: Series, in range: Range<Instant>) async throws(StoreError) -> [Series:
+        StruckReadings]
+    {
+        var struck: [Series: StruckReadings] = [:]
+        try await forEachPart(of: series, in: range) { part async throws(StoreError) in
+            try await part.forEach(in: store) {
+                struck[part.stretch.series, default: StruckReadings()].add($0.value, shownAs: $0.value, at: $0.time)
+            }
+        }
+        guard !Task.isCancelled else { throw StoreError(.unavailable, "the caller cancelled this strike") }
+        return struck
+    }
+
     func settings(of series: Series) async throws(StoreError) -> PointHistory {
         var history = try await PointHistory(of: series, from: plantKeeper, first: firstReading)
         let former = try await SeriesCourse.stretches(of: series, from: plantKeeper, first: firstReading).dropFirst()
@@ -95,9 +109,9 @@ struct Archive: ArchiveService {
             (series, from, limit) async throws(StoreError) in
             try await store.history(of: series, from: from, to: .distantFuture, after: nil, limit: limit)
         }
-        var (log, struck) = (log, try await strikes(of: series, in: window))
+        var (log, struck) = (log, try await strikes(of: series, in: window).own)
         for heir in SeriesCourse.heirs(of: series, at: log.range.lowerBound, plantKeeper.names.fittings) {
-            struck += try await strikes(of: heir, in: window)
+            struck += try await strikes(of: heir, in: window).passedBack
         }
         try await StruckSpans(struck, of: series, in: window).forEachPart(in: store, until: { false }) {
             part async throws(StoreError) in
@@ -109,13 +123,19 @@ struct Archive: ArchiveService {
     }
 
     /// A derived reading falls with its operands, until those have a value that counts.
-    private func strikes(of series: Series, in range: Range<Instant>) async throws(StoreError) -> [JournalEntry] {
+    /// - Returns: Also those that cover the sensors that this one has replaced.
+    private func strikes(of series: Series, in range: Range<Instant>) async throws(StoreError)
+        -> (own: [JournalEntry], passedBack: [JournalEntry])
+    {
         var query = JournalQuery(.strike, in: range)
         (query.device, query.metric, query.limit) = (series.device, series.metric, JournalEntry.countMax)
         var all = try await store.journal(query)
+        var passedBack = all.filter { $0.link == nil }
         for metric in plantKeeper.names.formulas[series.device]?[series.metric]?.operands ?? [] {
             (query.metric, query.from) = (metric, min(.epoch, range.lowerBound))
             let own = try await store.journal(query).filter { $0.metric != nil }
+            // A strike without a list of its readings has no copies.
+            passedBack += own.filter(\.body.isEmpty)
             let operand = Series(device: series.device, metric: metric)
             for var strike in own.sorted(by: { $0.span.upperBound > $1.span.upperBound }) {
                 let (start, end) = (strike.span.lowerBound, strike.span.upperBound)
@@ -127,7 +147,7 @@ struct Archive: ArchiveService {
                 all.append(strike)
             }
         }
-        return all
+        return (all, passedBack)
     }
 
     private func unstruck(_ query: AnomalyQuery) async throws(StoreError) -> EpisodeSearch.Counts {
@@ -166,9 +186,10 @@ struct Archive: ArchiveService {
         var (parts, struck) = ([(SeriesCourse.Stretch, StruckSpans)](), [JournalEntry]())
         for stretch in chain {
             let (series, span) = (stretch.series, stretch.range.clamped(to: range))
-            struck += try await strikes(of: series, in: range)
+            let (own, passedBack) = try await strikes(of: series, in: range)
+            defer { struck += passedBack }
             if !span.isEmpty || chain.count == 1 {
-                parts.insert((stretch, StruckSpans(struck, of: series, in: span)), at: 0)
+                parts.insert((stretch, StruckSpans(struck + own, of: series, in: span)), at: 0)
             }
         }
         return parts

@@ -15,7 +15,7 @@ struct JournalKeeper: JournalService {
     let scoring: Scoring
     let peers: Peers
     let plantKeeper: PlantKeeper
-    let archive: any ArchiveService
+    let archive: Archive
     let intake: any IntakeService
     private let clock = SystemClock()
 
@@ -26,8 +26,7 @@ struct JournalKeeper: JournalService {
 
     func journal(_ query: JournalQuery) async throws(StoreError) -> [JournalEntry] {
         let plant = plantKeeper.plant
-        let entries = StrikeFamily.listed(try await store.journal(query))
-        return entries.followingPlaces(in: plant).map(plant.today).filter {
+        return try await store.journal(query).followingPlaces(in: plant).map(plant.today).filter {
             query.withWithdrawn || $0.withdrawal == nil
         }
     }
@@ -38,11 +37,13 @@ struct JournalKeeper: JournalService {
         if entry.id.isEmpty || !(entry.kind.widens || entry.kind == .signature) {
             entry.id = JournalEntry.id(using: &random)
         }
-        let copies = entry.kind == .strike && entry.link == nil ? try await family.copies(of: entry) : []
-        guard try await store.add(entry) else { return nil }
-        await journalGuard?.note(entry)
-        try await restudy(after: entry)
-        for copy in copies { _ = try await add(copy) }
+        var all = [entry] + (entry.kind == .strike ? try await family.copies(of: entry) : [])
+        for index in all.indices {
+            if index > 0 { all[index].id = JournalEntry.id(using: &random) }
+            guard try await store.add(all[index]) || index > 0 else { return nil }
+            await journalGuard?.note(all[index])
+        }
+        for one in all { try await restudy(after: one) }
         return entry
     }
 

@@ -129,6 +129,24 @@ extension Serial {
             #expect(try summed("count", "new") == [22, 24, 24] && logged("count").contains(22))
         }
 
+        @Test func aStrikeInAReplacedSensorsTimeTakesOnlyItsOwnResults() throws {
+            for type in ["t", "u"] { try send("old", type, [(Self.start - Self.hour, 1)]) }
+            try root.must("PATCH", "/devices/old/metrics/x", #"{"formula":{"operation":"difference","of":["t","u"]}}"#)
+            let rows = hourly(days: 2) { _ in 5 }.map { SetupClient.message("old", $0, [("t", $1), ("u", 1)]) }
+            try root.must("POST", "/data", "[\(rows.joined(separator: ","))]")
+            try node.expect("the derived readings") {
+                try root.ask("GET", "/history?device_id=old&type=x&\(Self.march)").text.ranges(of: #""value":4"#).count
+                    == 48
+            }
+            for type in ["t", "u"] { try send("new", type, [(Self.start + 2 * Self.day, 1)]) }
+            try replace("old", by: "new", day: 2)
+            let id = try strike("new", hour: 5)
+            #expect(try ["new", "old"].map { try summed("count", $0, "x").prefix(2) } == [[23, 24], [23, 24]])
+            #expect(try root.ask("GET", "/history/strike?device_id=new").text.ranges(of: "Loose").count == 1)
+            try root.must("DELETE", "/history/strike/\(id)")
+            #expect(try summed("count", "old", "x") == [24, 24])
+        }
+
         @Test func aGapGoesOnOverAChangeOfUnit() throws {
             try send(
                 "a", "t", hourly { Double($0 % 2) + 3 }.filter { !(30..<50).contains(($0.0 - Self.start) / Self.hour) })

@@ -77,13 +77,14 @@ enum PointViews {
             WHERE NOT EXISTS (SELECT FROM fitted_series WHERE device = devices.name AND metric = series.metric);
         CREATE VIEW point_strikes AS
             SELECT part.device, part.metric, part.depth, strike.start, strike.finish, strike.body,
-                strike.metric IS NULL AS is_stepped
+                strike.metric IS NULL AS is_stepped, strike.link IS NULL AS is_passed_back
             FROM point_sensors AS part JOIN journal AS strike ON strike.device = part.sensor COLLATE "default"
             WHERE strike.kind = 'strike' AND strike.withdrawn IS NULL
                 AND coalesce(strike.metric = part.sensor_metric COLLATE "default", true);
         CREATE VIEW point_lapses AS
             SELECT part.device, part.metric, part.depth, strike.start,
-                next_reading(strike.device, strike.metric, strike.start, strike.finish, strike.body) AS finish
+                next_reading(strike.device, strike.metric, strike.start, strike.finish, strike.body) AS finish,
+                CASE WHEN coalesce(length(strike.body), 0) = 0 THEN strike.finish ELSE strike.start END AS passed_back
             FROM point_sensors AS part
             JOIN device_names AS formula
                 ON formula.device = part.sensor AND formula.metric = part.sensor_metric AND formula.field = 'formula'
@@ -100,13 +101,14 @@ enum PointViews {
                 SELECT range_agg(tstzrange(start, finish)) AS times FROM point_strikes
                 WHERE device = part.device AND metric = part.metric AND depth <= part.depth) AS struck
             CROSS JOIN LATERAL (
-                SELECT range_agg(tstzrange(start, finish)) AS times FROM point_lapses
+                SELECT range_agg(tstzrange(start, CASE WHEN depth = part.depth THEN finish ELSE passed_back END)) AS times
+                FROM point_lapses
                 WHERE device = part.device AND metric = part.metric AND depth <= part.depth) AS lapsed
             JOIN readings ON readings.series = series.id AND readings.time >= part.start AND readings.time < part.finish
             WHERE CASE WHEN lapsed.times @> readings.time THEN false WHEN struck.times @> readings.time THEN NOT EXISTS (
                 SELECT FROM point_strikes
                 WHERE device = part.device AND metric = part.metric AND depth <= part.depth
-                    AND start <= readings.time AND readings.time < finish
+                    AND (depth = part.depth OR is_passed_back) AND start <= readings.time AND readings.time < finish
                     AND CASE WHEN is_stepped THEN extract(epoch FROM readings.time - start) % 1 = 0
                         ELSE coalesce(length(body), 0) = 0 OR is_struck(body, readings.time, readings.value) END)
                 ELSE true END
