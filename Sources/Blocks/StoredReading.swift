@@ -44,6 +44,13 @@ extension ArraySlice<StoredReading> {
         return low
     }
 
+    /// Reads the fields in place, because a copy of each reading would cost as much as decoding it.
+    package func pour(into sink: inout some ReadingSink) {
+        withUnsafeBufferPointer { rows in
+            for index in rows.indices { sink.add(rows[index].value, at: Instant(microseconds: rows[index].time)) }
+        }
+    }
+
     /// The readings of one series.
     package func of(_ series: Int64) -> Self {
         let rest = self[firstIndex(past: { $0.series < series })...]

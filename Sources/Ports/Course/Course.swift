@@ -44,12 +44,16 @@ package struct Course: Sendable {
 
     /// Takes the readings oldest first.
     /// - Returns: The stay that this one ends.
-    package mutating func take(_ value: Double, at time: Instant) -> Stay? {
-        let stay = stay(until: time, aliveUntil: time)
-        if let last { pace.take(time.microseconds(since: last.time), step: abs(value - last.value), until: time) }
-        let isState = value == 0 || value == 1 || StateWord.isCode(value)
-        (last, statesInRow, failedAt) = ((value, time), isState ? statesInRow + 1 : 0, .distantFuture)
-        return stay
+    @inline(__always) package mutating func take(_ value: Double, at time: Instant) -> Stay? {
+        defer {
+            let isState = value == 0 || value == 1 || StateWord.isCode(value)
+            (last, statesInRow, failedAt) = ((value, time), isState ? statesInRow + 1 : 0, .distantFuture)
+        }
+        guard let last else { return nil }
+        let pause = time.microseconds(since: last.time)
+        defer { pace.take(pause, step: abs(value - last.value), until: time) }
+        guard pause >= 0, pause <= Self.gapMin, case .none = holding else { return stay(until: time, aliveUntil: time) }
+        return Stay(value: last.value, span: Range(uncheckedBounds: (last.time, time)), next: time, isSample: true)
     }
 
     package mutating func takeError(at time: Instant) { failedAt = min(failedAt, time) }
@@ -122,7 +126,7 @@ struct TimeMean: Hashable, Sendable {
     }
 
     /// Takes the part of a stay that counts for a period.
-    mutating func add(_ stay: Course.Stay, in period: Range<Instant>) {
+    @inline(__always) mutating func add(_ stay: Course.Stay, in period: Range<Instant>) {
         let (value, microseconds) = (stay.value, (stay.isSample ? stay.span : stay.span.clamped(to: period)).length)
         guard period.contains(stay.span.lowerBound) || (!stay.isSample && microseconds > 0), !StateWord.isCode(value)
         else { return }

@@ -53,6 +53,8 @@ package struct DayLog: ReadingSink {
     private let safe: (low: Double, high: Double)
     /// No earlier day has a part of the next stay.
     private var today = 0
+    /// Spares the readings of any other series the look into the large `meter`.
+    private var mayBeMeter = true
 
     /// - Parameter days: In order, without holes.
     package init(days: [Range<Instant>], _ terms: Terms, meter: Meter? = nil) {
@@ -82,9 +84,12 @@ package struct DayLog: ReadingSink {
             return errorsCount += range.contains(time) ? 1 : 0
         }
         let stay = course.take(value, at: time)
-        if let stay { meter?.take(stay) }
         pass(stay, until: time)
-        if !isWord, terms.unitSpan.contains(time) { meter?.take(value, at: time) }
+        if mayBeMeter {
+            if let stay { meter?.take(stay) }
+            if !isWord, terms.unitSpan.contains(time) { meter?.take(value, at: time) }
+            mayBeMeter = meter?.isRefuted == false
+        }
         guard time < range.upperBound else { return }
         hasOnlyStates = hasOnlyStates && (isWord || value == 0 || value == 1)
         guard range.contains(time) else { return }
@@ -102,7 +107,7 @@ package struct DayLog: ReadingSink {
         }
     }
 
-    private mutating func pass(_ stay: Course.Stay?, until next: Instant) {
+    @inline(__always) private mutating func pass(_ stay: Course.Stay?, until next: Instant) {
         guard let stay, stay.span.lowerBound >= terms.countsFrom else {
             let start = max(range.lowerBound, stay?.span.upperBound ?? range.lowerBound)
             if next.microseconds(since: start) > Course.gapMin { noteGap(range.lowerBound..<next) }

@@ -14,6 +14,8 @@ package struct ErrorSieve: Sendable {
     private var codes: [Double] = []
     private var sensors: FormerCodes.SubSequence
     private var measured: Double?
+    /// No value strictly between these is an error. They lie around a recent measurement.
+    private var plain = (low: 0.0, high: 0.0)
 
     /// - Parameter codes: See `Usual.errorCodes`.
     package init(ranges: Ranges, codes: [Double], former: FormerCodes = []) {
@@ -23,11 +25,22 @@ package struct ErrorSieve: Sendable {
     package init(valid: ValidRange?, codes: [Double]) { self.init(ranges: [(.distantPast, valid)], codes: codes) }
 
     /// Takes the values oldest first.
-    package mutating func isError(_ value: Double, at time: Instant) -> Bool {
+    @inline(__always) package mutating func isError(_ value: Double, at time: Instant) -> Bool {
+        guard plain.low < value, value < plain.high, time.microseconds < changesAt.microseconds else {
+            return examine(value, at: time)
+        }
+        measured = value
+        return false
+    }
+
+    private mutating func examine(_ value: Double, at time: Instant) -> Bool {
         if time >= changesAt { advance(to: time) }
         if valid?.contains(value) == false, !StateWord.isCode(value) { return true }
         if measured.map({ ErrorCode.isLeap(to: value, from: $0) }) ?? true, codes.contains(value) { return true }
-        measured = value
+        (measured, plain) = (value, (valid?.low ?? -.infinity, valid?.high ?? .infinity))
+        for code in codes {
+            if code <= value { plain.low = max(plain.low, code) } else { plain.high = min(plain.high, code) }
+        }
         return false
     }
 
@@ -43,7 +56,7 @@ package struct ErrorSieve: Sendable {
     private mutating func advance(to time: Instant) {
         while let next = coming.first, next.from <= time { valid = coming.removeFirst().range }
         while sensors.count > 1, sensors[sensors.startIndex].until <= time { sensors.removeFirst() }
-        codes = sensors.first?.codes ?? []
+        (codes, plain) = (sensors.first?.codes ?? [], (0, 0))
         changesAt = min(coming.first?.from ?? .distantFuture, sensors.first?.until ?? .distantFuture)
     }
 }

@@ -65,6 +65,9 @@ package struct Meter: Sendable {
         given ?? (!seen.hasFallen && seen.rises >= Self.risesMin * max(1, seen.resets) ? .total : nil)
     }
 
+    /// Whether the readings have shown that the series is no meter.
+    var isRefuted: Bool { given == nil && seen.hasFallen }
+
     private var takesTotals: Bool { given == .total || (given == nil && !seen.hasFallen) }
 
     /// Takes the readings oldest first, and each stay of their `Course`.

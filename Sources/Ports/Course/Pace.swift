@@ -38,6 +38,8 @@ struct Pace: Sendable {
 
     private var recent = SIMD8<Int64>.zero
     private var count = 0
+    /// The last pause, and how often it has come in a row.
+    private var run: (pause: Int64, count: Int) = (0, 0)
     private var steps = (last: 0.0, before: 0.0)
     private var (today, yesterday) = (Tally(), Tally())
     private var dayEnd = Int64.min
@@ -51,7 +53,7 @@ struct Pace: Sendable {
     var repeats: Bool { today.needless + yesterday.needless >= Self.needlessMin }
 
     /// - Parameter times: How many such pauses follow each other.
-    mutating func take(_ pause: Int64, step: Double, until end: Instant, times: Double = 1) {
+    @inline(__always) mutating func take(_ pause: Int64, step: Double, until end: Instant, times: Double = 1) {
         guard pause > 0 else { return }
         if end.microseconds >= dayEnd {
             let day = CalendarUnit.day.length
@@ -59,14 +61,17 @@ struct Pace: Sendable {
             if today.weight < Double(day / 2) { today.add(yesterday) }
             (yesterday, today, dayEnd) = (today, Tally(), (end.microseconds / day &+ 1) &* day)
         }
-        let (length, before) = (Double(pause), Double(recent[(count - 1) & 7]))
+        let (length, before) = (Double(pause), Double(run.pause))
         let weight = count == 0 ? 0 : times * min(length, Self.weightMax)
         (today.length, today.weight) = (today.length + times * length, today.weight + weight)
         if abs(length - before) <= Self.alikePart * length {
             (today.steadyWeight, today.steadySum) = (today.steadyWeight + weight, today.steadySum + weight * length)
         }
         if step <= Self.smallPart * min(steps.last, steps.before) { today.needless += times }
-        (recent[count & 7], count, steps) = (pause, count + 1, (step, steps.last))
+        run = (pause, pause == run.pause ? run.count + 1 : 1)
+        // Writing one lane of a vector is slow, and after so many equal pauses it changes nothing.
+        if run.count <= recent.scalarCount { recent[count & 7] = pause }
+        (count, steps) = (count + 1, (step, steps.last))
     }
 
     var habit: Habit {

@@ -160,7 +160,7 @@ struct PostgresPruneTests {
         let database = try server.database()
         let store = try await prepared(database)
         try await stored(store)
-        try server.run("DROP TABLE readings", in: database)
+        try server.run("DROP TABLE readings CASCADE", in: database)
         let token = try await store.elect("n0")
         #expect(try await store.census(after: .epoch, old: .distantPast) == Census(heard: 20, fellSilent: 0))
         let silent = try await store.silentDevices(heardThrough: .distantFuture, limit: 100)

@@ -47,10 +47,8 @@ extension PostgresStore {
     }
 
     private static func add(_ block: [StoredReading], within window: Range<Instant>, to sink: inout some ReadingSink) {
-        for index in block.indices {
-            let time = Instant(microseconds: block[index].time)
-            if window.contains(time) { sink.add(block[index].value, at: time) }
-        }
+        let rest = block[block[...].firstIndex(past: { $0.time < window.lowerBound.microseconds })...]
+        rest[..<rest.firstIndex(past: { $0.time < window.upperBound.microseconds })].pour(into: &sink)
     }
 
     /// - Returns: The number of rows.

@@ -108,9 +108,7 @@ extension SQLiteStore {
             var log = log
             guard let times = ClosedRange(from: log.window.lowerBound, to: log.window.upperBound) else { return log }
             try tables.scan(id, times) { readings in
-                for index in readings.indices {
-                    log.add(readings[index].value, at: Instant(microseconds: readings[index].time))
-                }
+                readings.pour(into: &log)
                 return true
             }
             return log
@@ -174,7 +172,7 @@ extension Summariser {
         for start in stride(from: readings.startIndex, to: readings.endIndex, by: SQLiteLimits.digestedReadings) {
             let piece = readings[start...].prefix(SQLiteLimits.digestedReadings)
             if let digest = piece.digest, add(digest) { continue }
-            for reading in piece { add(reading.value, at: Instant(microseconds: reading.time)) }
+            piece.pour(into: &self)
         }
     }
 }
