@@ -102,12 +102,22 @@ struct Archive: ArchiveService {
         }
     }
 
+    /// A series may be deleted while its log is being written.
     func fill(_ log: DayLog, from series: Series) async throws(StoreError) -> DayLog {
+        do { return try await fill(log, fromKnown: series) } catch {
+            guard error.code == .unknownSeries else { throw error }
+            return log
+        }
+    }
+
+    private func fill(_ log: DayLog, fromKnown series: Series) async throws(StoreError) -> DayLog {
         let window = try await ReadingSearch.window(
             around: log.reach, of: series, isTotal: log.meter?.measure == .total
         ) {
             (series, from, limit) async throws(StoreError) in
-            try await store.history(of: series, from: from, to: .distantFuture, after: nil, limit: limit)
+            // A search before the log has no use for the log's own readings.
+            let to = from < log.reach.lowerBound ? log.reach.lowerBound : .distantFuture
+            return try await store.history(of: series, from: from, to: to, after: nil, limit: limit)
         }
         var (log, struck) = (log, try await strikes(of: series, in: window).own)
         for heir in SeriesCourse.heirs(of: series, at: log.range.lowerBound, plantKeeper.names.fittings) {
