@@ -129,12 +129,19 @@ extension SQLiteStore {
         let known = try faults.indices.compactMap { index in
             try SeriesLookUp.knownID(of: faults[index].series, connection).map { (id: $0, index: index) }
         }
-        // In the order of the series, a part that many of them share is unpacked once.
-        for (id, index) in known.sorted(by: { $0.id < $1.id }) where faults[index].provenEnd == nil {
-            let (kind, start) = (faults[index].kind, faults[index].lastsThrough)
-            faults[index].end = try tables.first(of: id, after: start.microseconds) {
-                kind == .silence || FaultTable.endingResults.contains($0.result)
+        // In the order of the series, a part that many of them share is unpacked once. The records of one breach share
+        // one search for its end.
+        var last: (id: Int64, isSilence: Bool, end: Instant?)?
+        let ordered = known.sorted { ($0.id, faults[$0.index].lastsThrough) < ($1.id, faults[$1.index].lastsThrough) }
+        for (id, index) in ordered where faults[index].provenEnd == nil {
+            let (isSilence, start) = (faults[index].kind == .silence, faults[index].lastsThrough)
+            if last?.id != id || last?.isSilence != isSilence || last?.end ?? .distantFuture <= start {
+                let end = try tables.first(of: id, after: start.microseconds) {
+                    isSilence || FaultTable.endingResults.contains($0.result)
+                }
+                last = (id, isSilence, end)
             }
+            faults[index].end = last?.end
         }
         return faults
     }
