@@ -16,6 +16,7 @@ typealias FallbackRoutes = OwnRoutes
 typealias GetProtection = OwnRoutes
 typealias ChangeRoutes = OwnRoutes
 typealias LimitReach = OwnRoutes
+typealias LogRoutes = OwnRoutes
 typealias PlaceRoutes = OwnRoutes
 typealias PostChange = OwnRoutes
 typealias ImportRoutes = OwnRoutes
