@@ -94,6 +94,19 @@ import Testing
         let draws = try await days { hour in 3_000 * Double([26.0, 32, 38, 44].count { $0 < hour }) }
         #expect(draws == [48, 12_048, 48], "a tank that is filled four times")
         #expect(try await days { $0 > 30 ? -1_000 : 0 } == [48, 48, 48], "another meter, which shows 62")
+        for shown in [5.0, 12, 20] {
+            #expect(try await days { $0 > 30 ? shown - 1_062 : 0 } == [48, 48, 48], "one that shows \(shown)")
+        }
+        let busy = try await days { $0 > 30 ? 10 * min($0 - 30, 3) - 1_060 : 0 }
+        #expect(busy == [48, 78, 48], "a reset as a machine starts")
+    }
+
+    @Test(arguments: [0, 24]) func aCounterOfSessionsHasAllOfItsUseAfterIdleDays(unseen: Int) async throws {
+        let readings = (-864 + unseen..<288).map { (step: Int) -> (hour: Double, value: Double) in
+            let steps = min(step > 60 ? step - 60 : step + 864, 24)
+            return (Double(step) / 6, Double(2 * steps))
+        }
+        #expect(try await uses(readings, hours: -144..<24).suffix(2) == [0, 48])
     }
 
     @Test func gapsAreThoseOfTheLog() async throws {

@@ -23,8 +23,8 @@ struct LeapSieve: Sendable {
 
     private struct Suspect {
         var rise: Rise
-        /// The rate that would explain it.
-        let needed: Double
+        /// The mean rate that would explain its size, and the highest that would explain it as a reset. 0 if it needs none.
+        let needed: (mean: Double, peak: Double)
         let before: (rate: Double, rises: Int)
         var after = Sum()
         /// Whether a later suspect was left out of `after`. One further leap explains nothing, but more are a new way of use.
@@ -64,15 +64,20 @@ struct LeapSieve: Sendable {
         let end = rise.span.upperBound
         let length = end.microseconds(since: exchange(&reached, with: end) ?? rise.span.lowerBound)
         let still = Double(end.microseconds(since: movedAt ?? rise.span.lowerBound))
-        var needed = rise.amount / max(Double(Self.daysMin) * Double(Self.day), Self.times * still)
-        if isOfOtherMeter(rise) { needed = max(needed, rise.amount / (Self.resetTimes * Double(max(1, length)))) }
+        let mean = rise.amount / max(Double(Self.daysMin) * Double(Self.day), Self.times * still)
+        let needed = (
+            mean: mean > rate ? mean : 0,
+            peak: isOfOtherMeter(rise) ? rise.amount / (Self.resetTimes * Double(max(1, length))) : 0
+        )
         if rise.amount > 0 || movedAt == nil { movedAt = end }
         let goesOn = suspects.last.map {
-            $0.after.readings < Self.readingsAfter && ($0.after.rises == 0 || $0.after.rate > $0.needed)
+            $0.after.readings < Self.readingsAfter
+                && ($0.after.rises == 0 || $0.after.rate > max($0.needed.mean, $0.needed.peak))
                 && rise.amount <= Self.times * $0.rise.amount
         }
         let isSuspect =
-            needed > rate && goesOn != true && (rate > 0 || suspects.isEmpty) && suspects.count < Self.suspectsMax
+            max(needed.mean, needed.peak) > rate && goesOn != true && (rate > 0 || suspects.isEmpty)
+            && suspects.count < Self.suspectsMax
         for index in suspects.indices {
             var counted = rise
             if isSuspect, !exchange(&suspects[index].hasTwin, with: true) { counted.amount = 0 }
@@ -94,7 +99,7 @@ struct LeapSieve: Sendable {
     mutating func finish(_ sure: inout [Rise]) { while !suspects.isEmpty { sure.append(judgeFirst()) } }
 
     private func isOfOtherMeter(_ rise: Rise) -> Bool {
-        guard rise.kind == .reset, rise.isUnsure else { return false }
+        guard rise.kind == .reset else { return false }
         return rise.amount > Self.resetTimes * days.reduce(today.sum.peak) { max($0, $1.peak) }
             * Double(rise.span.length)
     }
@@ -112,7 +117,7 @@ struct LeapSieve: Sendable {
 
     private mutating func judgeFirst() -> Rise {
         let suspect = suspects.removeFirst()
-        guard suspect.needed > suspect.after.rate else {
+        guard suspect.needed.mean > suspect.after.rate || suspect.needed.peak > suspect.after.peak else {
             for index in suspects.indices where suspects[index].rise.amount <= Self.times * suspect.rise.amount {
                 suspects[index].isExplained = true
             }
