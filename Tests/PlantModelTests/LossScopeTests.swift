@@ -56,11 +56,13 @@ struct LossScopeTests {
         #expect(compared { $0.phone("phone", "only low") } == ["Big box", "box"])
     }
 
-    @Test(arguments: [("change", [Loss.Cut.What.noSilence]), ("2h", [])])
+    @Test(arguments: [("change", [Loss.Cut.What.noSilence]), ("30d", [.noSilence]), ("3d", []), ("2h", [])])
     mutating func aValueThatHoldsForGoodEndsTheWatchOfItsSilence(holding: String, lost: [Loss.Cut.What]) {
         var search = DraftLosses(
             shop.write { $0.name(.holdsFor(ProtectedShop.air), holding, of: "box") }, hearing: shop.hearing)
         #expect(search.find(in: shop.inventory).flatMap(\.cuts).map(\.what) == lost)
+        let gaps = Protection(shop.plant, hearing: shop.hearing(shop.plant)).gaps(in: shop.inventory) { _ in true }
+        #expect(gaps.count { if case .noSilence = $0 { true } else { false } } == lost.count)
     }
 
     @Test func severalDevicesAreOneQuestion() async {

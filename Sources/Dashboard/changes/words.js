@@ -93,7 +93,7 @@ export function changeText({ moved, edits, edits_total: total }, linesMax) {
 /** @param {LostWatch} loss */
 export async function lossText({ device_id, device_name, type, what, limit = "", receiver, hours = [] }) {
   const series = t`${isolated(names.metric(device_id, type))} of ${isolated(device_name ?? device_id)}`;
-  if (what === "no_silence") return t`It is no longer an alarm if ${series} stops while its device goes on.`;
+  if (what === "no_silence") return t`From now on, ${series} can stop for days without an alarm.`;
   if (what !== "nobody") {
     const known = (await limitsOf(device_id).catch(() => [])).find(({ id }) => id === limit);
     return t`${series} loses the limit “${known ? limitRule(heldFor(known, type), names.unit(device_id, type)) : isolated(limit)}”.`;

@@ -15,6 +15,7 @@ const ALL_HOURS = "00:00-24:00";
 function gapText({ what, limit = "", hours = [], fallback }) {
   if (what === "no_limit") return t("No limit");
   if (what === "idle_limit") return t`The limit ${limit} watches nothing. Check its metric, devices and place.`;
+  if (what === "no_silence") return t("Its value holds so long that it can stop for days without an alarm.");
   if (fallback) return t`Only the fallback ${isolated(fallback)} would get its alarm in these hours: ${hours.join(", ")}.`;
   if (hours[0] === ALL_HOURS) return t("Its alarm would reach nobody. Check the receivers, their rules and the mutes.");
   return t`Its alarm would reach nobody in these hours: ${hours.join(", ")}.`;
@@ -64,7 +65,7 @@ export class ProtectionPanel {
     renew(this.#faults, faults.map(gapItem));
     renew(this.#others, gaps.filter((gap) => !gap.fault).map(gapItem));
     this.#folded.hidden = faults.length === gaps.length;
-    say(this.#summary, t`Series without a limit, with quiet hours, or left to the fallback: ${count(total - faults.length)}`);
+    say(this.#summary, t`Series without a limit, with quiet hours, with values that hold for days, or left to the fallback: ${count(total - faults.length)}`);
     const notes = [faults.length === 0 && t("No limit is cut off from its series or its receivers."), total > gaps.length && t`The lists show the first ${count(gaps.length)} of ${count(total)}.`];
     say(this.#said, notes.filter(Boolean).join(" "));
   }

@@ -54,6 +54,7 @@ extension JSONWriter {
             switch gap {
             case .nobody(let series, let limit, _, _): ("nobody", series.device, series.metric, limit)
             case .idleLimit(let limit): ("idle_limit", limit.device, limit.metric, limit)
+            case .noSilence(let series, let limit): ("no_silence", series.device, series.metric, limit)
             case .noLimit(let series): ("no_limit", series.device, series.metric, nil)
             }
         object { json in

@@ -101,9 +101,9 @@ package struct DraftLosses: Sendable {
     }
 
     private func endsWait(for series: Series) -> Bool {
-        after.plant.names.roles.holding(of: series) == .untilChange
-            && edited.contains(NameEntry(series.device, .holdsFor(series.metric), "").key)
-            && before.plant.names.roles.holding(of: series) != .untilChange
+        guard let holding = after.plant.names.roles.holding(of: series), holding.hidesSilence else { return false }
+        return edited.contains(NameEntry(series.device, .holdsFor(series.metric), "").key)
+            && holding.length > before.plant.names.roles.holding(of: series)?.length ?? 0
     }
 
     /// - Parameter isMuted: Whether the draft mutes the series without an end.
@@ -180,7 +180,7 @@ extension NameField {
         return switch self {
         case .name, .place, .label, .metricName, .unit, .sentUnit, .state, .source, .alias, .fixedTime, .measures:
             false
-        case .holdsFor: new["text"].flatMap { Holding($0) } == .untilChange
+        case .holdsFor: new["text"].flatMap { Holding($0) }?.hidesSilence == true
         case .role, .presetRole: new["text"] == SeriesRole.dropped.rawValue
         case .valid, .roleRule, .formula, .predecessor, .successor: true
         }

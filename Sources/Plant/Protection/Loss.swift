@@ -10,7 +10,7 @@ package struct Loss: Sendable {
             case noLimit = "no_limit"
             case idleLimit = "idle_limit"
             case nobody
-            /// The limit stays, but the series' own silence is no alarm any more.
+            /// The limit stays, but the series can stop for days without an alarm.
             case noSilence = "no_silence"
         }
 
@@ -31,7 +31,7 @@ package struct Loss: Sendable {
     var intended = Cover()
     /// The watches that a replacement must take over. Only its readings will show whether it does.
     var handedOver = Cover()
-    /// The limit of a series whose value is now to hold for as long as its device lives.
+    /// The limit of a series whose value is now to hold for days, or for as long as its device lives.
     var unawaited: String?
 
     init(_ series: Series, _ cover: Cover, isUnfed: Bool) {

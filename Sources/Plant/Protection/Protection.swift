@@ -8,6 +8,8 @@ package struct Protection: Sendable {
         case nobody(Series, AlarmLimit, hours: Week, fallback: String?)
         case idleLimit(AlarmLimit)
         case noLimit(Series)
+        /// A person has let the series stop for days without an alarm.
+        case noSilence(Series, AlarmLimit)
     }
 
     let plant: PlantState
@@ -38,6 +40,7 @@ package struct Protection: Sendable {
                     gaps.append(.noLimit(series))
                     continue
                 }
+                if names.roles.holding(of: series)?.hidesSilence == true { gaps.append(.noSilence(series, limit)) }
                 var hearers = mutes.cover(series) ? [:] : hearing.hearers(of: series, limit.priority, names: names)
                 guard !hearers.contains(where: { $0.key != .anybody && $0.value == .always }) else { continue }
                 let isCaught = hearers.removeValue(forKey: .anybody) == .always
@@ -157,7 +160,7 @@ extension Protection.Gap {
         case .nobody(_, let limit, let hours, let fallback):
             limit.priority > .low && hours == .always && fallback == nil
         case .idleLimit: true
-        case .noLimit: false
+        case .noLimit, .noSilence: false
         }
     }
 
@@ -165,7 +168,8 @@ extension Protection.Gap {
         switch self {
         case .idleLimit: 0
         case .nobody: isFault ? 1 : 2
-        case .noLimit: 3
+        case .noSilence: 3
+        case .noLimit: 4
         }
     }
 }

@@ -123,6 +123,12 @@ extension Holding {
         guard let read = text == "change" ? .untilChange : Mute.length(text).map(Holding.span) else { return nil }
         self = read
     }
+
+    /// Whether a dead sensor goes unnoticed for longer than it would with any learned rhythm.
+    package var hidesSilence: Bool { length > SilenceTimeout.longest }
+
+    /// In microseconds.
+    package var length: Int64 { if case .span(let length) = self { length } else { .max } }
 }
 
 /// One field of one device, as it is stored.

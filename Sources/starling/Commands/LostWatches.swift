@@ -22,7 +22,7 @@ struct LostWatches: Decodable {
         var lines = loses.prefix(Self.shownMax).map { cut in
             let series = "\(cut.type) of \(cut.device_name ?? cut.device_id)"
             if cut.what == "no_silence" {
-                return "With this change, it is no alarm if \(series) stops while its device goes on."
+                return "With this change, \(series) can stop for days without an alarm."
             }
             guard cut.what == "nobody" else { return "With this change, \(series) loses the limit \(cut.limit)." }
             let who = cut.receiver.map { "the receiver \($0)" } ?? "the fallback"

@@ -69,7 +69,7 @@ interface DeviceContext {
 }
 
 interface ProtectionGap {
-  what: "nobody" | "idle_limit" | "no_limit";
+  what: "nobody" | "idle_limit" | "no_silence" | "no_limit";
   device_id: string | null;
   type: string;
   place?: string;

@@ -33,7 +33,7 @@ export const changes = {
   "{} replaces {}.": "{} ersetzt {}.",
   "The sensor {} no longer watches what it has measured so far.": "Der Sensor {} überwacht nicht mehr, was er bisher gemessen hat.",
   "The key of the old sensor cannot send for {}. An administrator must make a new key, or its readings are refused.": "Der Schlüssel des alten Sensors gilt nicht für {}. Ein Administrator muss einen neuen Schlüssel anlegen, sonst werden die Messwerte abgelehnt.",
-  "It is no longer an alarm if {} stops while its device goes on.": "Es gibt keinen Alarm mehr, wenn {} ausbleibt, während das Gerät weiter meldet.",
+  "From now on, {} can stop for days without an alarm.": "Ab jetzt kann {} tagelang ohne Alarm ausbleiben.",
   "{} loses the limit “{}”.": "{} verliert den Grenzwert „{}“.",
   "No limit": "Kein Grenzwert",
   "Places": "Orte",
