@@ -121,6 +121,13 @@ def edit_history(node: Node, start: int) -> None:
     strike("room", "set", 100, 100)
     strike("room", "t", 210, 210)
     send("room", "t", {210: 23})
+    for metric in ("a", "b", "c"):
+        send("tank", metric, {-20: 1})
+    node.ask("PATCH", "/devices/tank/metrics/sum", b'{"formula":{"operation":"sum","of":["a","b"]}}')
+    for metric in ("a", "b", "c"):
+        send("tank", metric, {10: 2})
+    strike("tank", "c", 10, 10)
+    node.ask("PATCH", "/devices/tank/metrics/sum", b'{"formula":{"operation":"sum","of":["a","c"]}}')
 
 
 def check_view(node: Node, place: str) -> None:
@@ -138,7 +145,7 @@ def check_view(node: Node, place: str) -> None:
         viewed = [line.split(",") for line in result.stdout.split()]
         return bool(rows) and [(row[0], float(row[1])) for row in rows] == [(at, float(value)) for at, value in viewed]
 
-    for series in (("new", "c"), ("old", "f"), ("room", "set"), ("room", "error"), ("room", "t")):
+    for series in (("new", "c"), ("old", "f"), ("room", "set"), ("room", "error"), ("room", "t"), ("tank", "sum")):
         wait_until(f"the view has the export of {series}", functools.partial(agrees, *series))
 
 

@@ -61,7 +61,7 @@ extension AlertPoll {
         let rows = Request.rowsMax
         var query = AnomalyQuery(from: request.from, to: request.to, limit: rows)
         query.lateFrom = now.advanced(byMicroseconds: -ReadingBatch.historyAge)
-        let anomalies = try await store.episodes(of: .anomaly, query, at: now)
+        let anomalies = try await store.episodes(of: .anomaly, query, at: now, names)
         // A device that fell silent before the clock went back has its silence in the future.
         let ever = AnomalyQuery(from: request.from, to: .distantFuture, limit: rows)
         episodes = try await anomalies.episodes + typed(store.episodes(of: .silence, ever, at: now, names).episodes)

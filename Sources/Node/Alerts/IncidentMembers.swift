@@ -15,7 +15,9 @@ struct IncidentMembers {
     func episodes(of incident: Alert, among: SeriesSelection? = nil) async throws(StoreError) -> [AnomalyEpisode] {
         var query = AlertPoll.Followed(incident).query
         query.among = among ?? query.among
-        return try await reader.store?.episodes(of: incident.cause, query, at: now).episodes.filter(incident.includes)
+        // Names only word the length of a silence, which no caller shows.
+        return try await reader.store?.episodes(of: incident.cause, query, at: now, NameCatalogue()).episodes.filter(
+            incident.includes)
             ?? []
     }
 

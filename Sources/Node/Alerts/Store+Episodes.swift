@@ -6,7 +6,7 @@ extension FaultStore where Self: ReadingStore & SilenceStore {
     /// The stored episodes of one kind, and the faults of that kind.
     /// - Returns: `cutAt` is set if the query's limit may have truncated the result: to the earliest start in it.
     func episodes(
-        of kind: AnomalyEpisode.Kind, _ query: AnomalyQuery, at now: Instant, _ names: NameCatalogue = NameCatalogue()
+        of kind: AnomalyEpisode.Kind, _ query: AnomalyQuery, at now: Instant, _ names: NameCatalogue
     ) async throws(StoreError) -> (episodes: [AnomalyEpisode], cutAt: Instant?) {
         let episodes: [AnomalyEpisode]
         let isCut: Bool

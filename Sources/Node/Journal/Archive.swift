@@ -45,35 +45,31 @@ struct Archive: ArchiveService {
 
     func struck(_ series: Series, in range: Range<Instant>) async throws(StoreError) -> StruckReadings {
         var struck = StruckReadings()
-        try await forEachPart(of: series, in: range) { part async throws(StoreError) in
-            try await part.forEach(in: store) { struck.add($0.value, shownAs: part.shown($0).value, at: $0.time) }
+        try await forEachReading(of: series, in: range) {
+            struck.add($1.value, shownAs: $0.shown($1).value, at: $1.time)
         }
-        guard !Task.isCancelled else { throw StoreError(.unavailable, "the caller cancelled this strike") }
         return struck
     }
 
-    /// The same readings, by the sensors that have stored them.
-    func struck(bySensorOf series: Series, in range: Range<Instant>) async throws(StoreError) -> [Series:
-        StruckReadings]
+    /// Gives `take` all readings that count, as they are stored.
+    func forEachReading(of series: Series, in range: Range<Instant>, _ take: (HistoryPart, HistoryPoint) -> Void)
+        async throws(StoreError)
     {
-        var struck: [Series: StruckReadings] = [:]
         try await forEachPart(of: series, in: range) { part async throws(StoreError) in
-            try await part.forEach(in: store) {
-                struck[part.stretch.series, default: StruckReadings()].add($0.value, shownAs: $0.value, at: $0.time)
-            }
+            try await part.forEach(in: store) { take(part, $0) }
         }
-        guard !Task.isCancelled else { throw StoreError(.unavailable, "the caller cancelled this strike") }
-        return struck
+        guard !Task.isCancelled else { throw StoreError(.unavailable, "the caller has cancelled this search") }
     }
 
     func settings(of series: Series) async throws(StoreError) -> PointHistory {
-        var history = try await PointHistory(of: series, from: plantKeeper, first: firstReading)
-        let former = try await SeriesCourse.stretches(of: series, from: plantKeeper, first: firstReading).dropFirst()
+        let chain = try await SeriesCourse.stretches(of: series, from: plantKeeper, first: firstReading)
+        var history = try await PointHistory(of: series, along: chain, from: plantKeeper, first: firstReading)
+        let former = chain.dropFirst()
         guard !former.isEmpty else { return history }
         let baselines = try await store.baselines(of: Array(Set(former.map(\.series))), on: localClock)
         history.formerCodes = former.reversed().map { stretch in
             let codes = baselines[stretch.series]?.errorCodes ?? []
-            return (stretch.range.upperBound, codes.map { stretch.conversions.reduce($0) { $1.reading($0) } })
+            return (stretch.range.upperBound, codes.map(stretch.conversions.reading))
         }
         return history
     }
@@ -104,10 +100,7 @@ struct Archive: ArchiveService {
 
     /// A series may be deleted while its log is being written.
     func fill(_ log: DayLog, from series: Series) async throws(StoreError) -> DayLog {
-        do { return try await fill(log, fromKnown: series) } catch {
-            guard error.code == .unknownSeries else { throw error }
-            return log
-        }
+        try await ReadingSearch.ifKnown { () async throws(StoreError) in try await fill(log, fromKnown: series) } ?? log
     }
 
     private func fill(_ log: DayLog, fromKnown series: Series) async throws(StoreError) -> DayLog {
@@ -147,17 +140,31 @@ struct Archive: ArchiveService {
             // A strike without a list of its readings has no copies.
             passedBack += own.filter(\.body.isEmpty)
             let operand = Series(device: series.device, metric: metric)
+            let joined = own.isEmpty ? .distantPast : try await endOfFormulas(of: series, without: metric)
             for var strike in own.sorted(by: { $0.span.upperBound > $1.span.upperBound }) {
                 let (start, end) = (strike.span.lowerBound, strike.span.upperBound)
                 let rest = end..<max(end, range.upperBound)
                 let next = try await firstReading(of: operand, in: rest) ?? rest.upperBound
                 guard range.lowerBound < next else { break }
                 let corrected = try await StruckSpans([strike], of: operand, in: strike.span).firstSpared(in: store)
-                (strike.span, strike.body) = (start..<(corrected ?? next), [])
+                let from = strike.remark.at < joined ? max(start, joined) : start
+                guard case let to = corrected ?? next, from < to else { continue }
+                (strike.span, strike.body) = (from..<to, [])
                 all.append(strike)
             }
         }
         return (all, passedBack)
+    }
+
+    /// The results of a formula that did not use an operand do not fall with it.
+    private func endOfFormulas(of series: Series, without operand: Metric) async throws(StoreError) -> Instant {
+        let key = NameEntry(series.device, .formula(series.metric), "").key
+        let changes = try await plantKeeper.allChanges(since: .epoch, of: [series.device.text]).filter { change in
+            change.edits.contains {
+                $0.key == key && $0.old["text"].flatMap { Formula($0) }?.operands.contains(operand) == false
+            }
+        }
+        return changes.map(\.at).max() ?? .distantPast
     }
 
     private func unstruck(_ query: AnomalyQuery) async throws(StoreError) -> EpisodeSearch.Counts {

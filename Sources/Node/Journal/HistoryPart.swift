@@ -12,7 +12,7 @@ struct HistoryPart {
     /// In the unit of today's series.
     func shown(_ point: HistoryPoint) -> HistoryPoint {
         guard !stretch.conversions.isEmpty else { return point }
-        let value = stretch.conversions.reduce(point.value) { $1.reading($0) }
+        let value = stretch.conversions.reading(point.value)
         return HistoryPoint(time: point.time, value: value, score: point.score, result: point.result)
     }
 

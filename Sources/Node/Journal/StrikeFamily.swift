@@ -1,3 +1,4 @@
+import Plant
 import Ports
 import Telemetry
 
@@ -12,18 +13,12 @@ struct StrikeFamily {
     func copies(of strike: JournalEntry) async throws(StoreError) -> [JournalEntry] {
         guard let device = strike.device, let metric = strike.metric, !strike.body.isEmpty else { return [] }
         let (series, span) = (Series(device: device, metric: metric), strike.span)
-        var struck = try await archive.struck(bySensorOf: series, in: span).filter { $0.key != series }
+        var struck = try await readings(bySensorOf: series, in: span).filter { $0.key != series }
         for (derived, formula) in names.formulas[device] ?? [:] where formula.operands.contains(metric) {
             let next = try await archive.history(
                 of: series, from: span.upperBound, to: .distantFuture, after: nil, limit: 1)
             let lapse = span.lowerBound..<(next.first?.time ?? .distantFuture)
-            do {
-                struck.merge(try await archive.struck(bySensorOf: Series(device: device, metric: derived), in: lapse)) {
-                    $1
-                }
-            } catch {
-                guard error.code == .unknownSeries else { throw error }
-            }
+            struck.merge(try await readings(bySensorOf: Series(device: device, metric: derived), in: lapse)) { $1 }
         }
         return struck.map { other, readings in
             var copy = strike
@@ -31,6 +26,19 @@ struct StrikeFamily {
             (copy.span, copy.readings, copy.body) = (readings.span ?? span, readings.shown, readings.bytes)
             return copy
         }
+    }
+
+    private func readings(bySensorOf series: Series, in range: Range<Instant>) async throws(StoreError)
+        -> [Series: StruckReadings]
+    {
+        var found: [Series: StruckReadings] = [:]
+        try await ReadingSearch.ifKnown { () async throws(StoreError) in
+            try await archive.forEachReading(of: series, in: range) { part, point in
+                found[part.stretch.series, default: StruckReadings()].add(
+                    point.value, shownAs: point.value, at: point.time)
+            }
+        }
+        return found
     }
 
     /// The others that go when this one is taken back. A copy takes none of another device, which may be in another place.

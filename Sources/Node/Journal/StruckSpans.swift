@@ -34,12 +34,10 @@ struct StruckSpans {
     /// The time of the first reading that counts among struck ones.
     func firstSpared(in store: any Store) async throws(StoreError) -> Instant? {
         var first: Instant?
-        do {
+        try await ReadingSearch.ifKnown { () async throws(StoreError) in
             try await forEachPart(in: store, until: { first != nil }) { part async throws(StoreError) in
                 if case .spared(let points) = part { first = points.first?.time }
             }
-        } catch {
-            guard error.code == .unknownSeries else { throw error }
         }
         return first
     }

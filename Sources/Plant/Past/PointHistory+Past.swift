@@ -3,9 +3,11 @@ package import Telemetry
 
 extension PointHistory {
     /// Lays the postings of a series' sensors end to end, so that summaries and charts use what the log uses.
-    /// - Parameter first: See `SeriesCourse`.
+    /// - Parameters:
+    ///   - chain: The series' stretches, newest first.
+    ///   - first: See `SeriesCourse`.
     package init(
-        of series: Series, from service: any PlantService,
+        of series: Series, along chain: [SeriesCourse.Stretch], from service: any PlantService,
         first: (Series, Range<Instant>) async throws(StoreError) -> Instant?
     ) async throws(StoreError) {
         let plant = service.plant
@@ -15,7 +17,7 @@ extension PointHistory {
         guard !changes.isEmpty || !fittings[series.device].isEmpty else { return }
         var history = PointHistory()
         let past = PastNames(plant, changes: changes, since: .epoch)
-        for stretch in try await SeriesCourse.stretches(of: series, from: service, first: first).reversed() {
+        for stretch in chain.reversed() {
             let postings = try await Posting.all(of: stretch.series, past, fittings, first: first)
             // The metric may have got its meaning only with its present sensor.
             history.add(

@@ -45,15 +45,20 @@ package struct Course: Sendable {
     /// Takes the readings oldest first.
     /// - Returns: The stay that this one ends.
     @inline(__always) package mutating func take(_ value: Double, at time: Instant) -> Stay? {
-        defer {
-            let isState = value == 0 || value == 1 || StateWord.isCode(value)
-            (last, statesInRow, failedAt) = ((value, time), isState ? statesInRow + 1 : 0, .distantFuture)
+        var ended: Stay?
+        if let last {
+            let pause = time.microseconds(since: last.time)
+            if pause >= 0, pause <= Self.gapMin, case .none = holding {
+                let span = Range(uncheckedBounds: (last.time, time))
+                ended = Stay(value: last.value, span: span, next: time, isSample: true)
+            } else {
+                ended = stay(until: time, aliveUntil: time)
+            }
+            pace.take(pause, step: abs(value - last.value), until: time)
         }
-        guard let last else { return nil }
-        let pause = time.microseconds(since: last.time)
-        defer { pace.take(pause, step: abs(value - last.value), until: time) }
-        guard pause >= 0, pause <= Self.gapMin, case .none = holding else { return stay(until: time, aliveUntil: time) }
-        return Stay(value: last.value, span: Range(uncheckedBounds: (last.time, time)), next: time, isSample: true)
+        let isState = value == 0 || value == 1 || StateWord.isCode(value)
+        (last, statesInRow, failedAt) = ((value, time), isState ? statesInRow + 1 : 0, .distantFuture)
+        return ended
     }
 
     package mutating func takeError(at time: Instant) { failedAt = min(failedAt, time) }

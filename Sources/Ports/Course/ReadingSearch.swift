@@ -22,14 +22,21 @@ package enum ReadingSearch {
     private static let denseCount = 20
     private static let leadOut = 8
 
+    /// - Returns: nil if the store never saw the series.
+    package static func ifKnown<Found, Failure>(_ read: () async throws(Failure) -> Found) async throws(Failure)
+        -> Found?
+    {
+        do { return try await read() } catch {
+            guard (error as? StoreError)?.code == .unknownSeries else { throw error }
+            return nil
+        }
+    }
+
     /// A series that the store never saw has no readings.
     package static func known<Failure>(_ page: () async throws(Failure) -> [HistoryPoint]) async throws(Failure)
         -> [HistoryPoint]
     {
-        do { return try await page() } catch {
-            guard (error as? StoreError)?.code == .unknownSeries else { throw error }
-            return []
-        }
+        try await ifKnown(page) ?? []
     }
 
     /// The last readings before a time. It bisects how far back they begin.

@@ -92,7 +92,7 @@ package struct Summariser: ReadingSink {
     package var isOverfull: Bool { periods.count > periodsMax }
 
     package mutating func add(_ value: Double, at time: Instant) {
-        let value = conversions.isEmpty ? value : conversions.reduce(value) { $1.reading($0) }
+        let value = conversions.isEmpty ? value : conversions.reading(value)
         if StateWord.isCode(value) {
             if let stay = course.take(value, at: time) { take(stay) }
         } else if sieve.isError(value, at: time) {

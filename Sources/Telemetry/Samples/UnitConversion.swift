@@ -80,3 +80,8 @@ package struct UnitConversion: Hashable, Sendable {
         return nil
     }
 }
+
+extension [UnitConversion] {
+    /// Converts a reading by each in turn.
+    package func reading(_ value: Double) -> Double { reduce(value) { $1.reading($0) } }
+}

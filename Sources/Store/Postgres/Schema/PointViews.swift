@@ -67,7 +67,7 @@ enum PointViews {
         """
 
     /// A strike on a sensor also covers the readings of those that it has replaced. A derived series lapses until its
-    /// struck operand has a value that counts. `struck.times` spares most readings the closer look.
+    /// struck operand has a value that counts, as in `Archive.strikes`. `struck.times` spares most readings the closer look.
     private static let views = """
         CREATE VIEW point_sensors AS
             SELECT device, metric, depth, sensor, sensor_metric, start, finish, scale, shift FROM fitted_series
@@ -82,13 +82,19 @@ enum PointViews {
             WHERE strike.kind = 'strike' AND strike.withdrawn IS NULL
                 AND coalesce(strike.metric = part.sensor_metric COLLATE "default", true);
         CREATE VIEW point_lapses AS
-            SELECT part.device, part.metric, part.depth, strike.start,
+            SELECT part.device, part.metric, part.depth,
+                CASE WHEN strike.written < other.ended THEN greatest(strike.start, other.ended) ELSE strike.start END AS start,
                 next_reading(strike.device, strike.metric, strike.start, strike.finish, strike.body) AS finish,
                 CASE WHEN coalesce(length(strike.body), 0) = 0 THEN strike.finish ELSE strike.start END AS passed_back
             FROM point_sensors AS part
             JOIN device_names AS formula
                 ON formula.device = part.sensor AND formula.metric = part.sensor_metric AND formula.field = 'formula'
             JOIN journal AS strike ON strike.device = part.sensor COLLATE "default"
+            CROSS JOIN LATERAL (
+                SELECT max(made) AS ended FROM plant_edits AS edit JOIN plant_changes ON plant_changes.id = edit.change
+                WHERE edit.kind = 'name' AND edit.subject = formula.device AND edit.metric = formula.metric
+                    AND edit.field = 'formula' AND edit.old_value <> ''
+                    AND strike.metric <> ALL ((string_to_array(edit.old_value, E'\\t'))[4:])) AS other
             WHERE strike.kind = 'strike' AND strike.withdrawn IS NULL
                 AND strike.metric COLLATE "C" = ANY ((string_to_array(formula.value, E'\\t'))[4:]);
         CREATE VIEW point_readings AS
@@ -101,7 +107,8 @@ enum PointViews {
                 SELECT range_agg(tstzrange(start, finish)) AS times FROM point_strikes
                 WHERE device = part.device AND metric = part.metric AND depth <= part.depth) AS struck
             CROSS JOIN LATERAL (
-                SELECT range_agg(tstzrange(start, CASE WHEN depth = part.depth THEN finish ELSE passed_back END)) AS times
+                SELECT range_agg(tstzrange(start, greatest(start, CASE WHEN depth = part.depth THEN finish ELSE passed_back END)))
+                    AS times
                 FROM point_lapses
                 WHERE device = part.device AND metric = part.metric AND depth <= part.depth) AS lapsed
             JOIN readings ON readings.series = series.id AND readings.time >= part.start AND readings.time < part.finish
