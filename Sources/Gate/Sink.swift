@@ -57,11 +57,11 @@ package final class Sink: Service, CustomStringConvertible {
 
     package func run() async throws {
         await cancelWhenGracefulShutdown {
-            async let writing: Void = self.imports.keep(in: self.node.records)
+            async let writing: Void = self.imports.keep(in: self.node.records, before: self.node.intake)
             await self.book.keep(in: self.node)
             await writing
         }
-        try? await imports.write(to: node.records)
+        await imports.writeBriefly(to: node.records)
     }
 
     /// Writes the names, units and states that wait for the store.
@@ -121,11 +121,12 @@ package final class Sink: Service, CustomStringConvertible {
         }
         let end = batch.count <= ReadingBatch.offeredMax ? batch.count : min(batch.count, start + Self.partReadingsMax)
         let part = batch.slice(start..<end)
+        let imported = imports.expect(part, from: delivery.gate.caller.name)
         node.intake.offer(part) { refusal in
             execute {
+                if let imported { self.imports.settle(imported, isAccepted: refusal == nil) }
                 if let refusal { return done(.refused(refusal, rest: delivery)) }
                 delivery.gate.admit(part.series)
-                self.imports.note(part, by: delivery.gate.caller.name)
                 var rest = delivery
                 rest.done = end
                 self.resume(rest, execute: execute, done: done)

@@ -152,8 +152,8 @@ package final class Node: Service, SourceNode {
             store: store, ingest: ingest, scoring: scoring, peers: peers, flockStatus: flockStatus, models: modelDesk,
             plantKeeper: plantKeeper, archive: archive, logger: logger)
         fleet = DeviceDesk(
-            store: store, eraser: eraser, scoring: scoring, peers: peers, plantKeeper: plantKeeper, readings: readings,
-            reception: reception, pruned: pruningRole)
+            store: store, eraser: eraser, journalGuard: drivers.storeGuard?.journal, scoring: scoring, peers: peers,
+            plantKeeper: plantKeeper, readings: readings, reception: reception, pruned: pruningRole)
         let sourceRole = SourceRole(
             standing: standing, duties: drivers.duties, sourceBoard: drivers.sourceBoard, peers: peers)
         (intake, feed, deliveries, status, care) = (reception, publisher, deliveryRole, flockStatus, caretaker)

@@ -21,6 +21,7 @@ struct Reception: IntakeService {
     func offer(_ batch: ReadingBatch, answer: @escaping @Sendable (AcceptError?) -> Void) {
         ingest.offer(batch, answer: answer)
     }
+    func precedeCommits(with work: (@Sendable ([Instant]) async -> Void)?) { ingest.precedeCommits(with: work) }
     func refusal(waited: Int64) -> AcceptError? { ingest.refusal(waited: waited) }
     func refuseForOverload() -> AcceptError { ingest.refuseForOverload() }
     func countRejected(_ readings: Int) { rejected.add(readings) }

@@ -18,6 +18,8 @@ package struct LogMarks: Codable, Sendable {
 
     fileprivate let days: [Day]
     fileprivate let items: [String]
+    /// The last arrival of each import, in microseconds.
+    fileprivate let imports: [String: Int64]?
 
     package init(_ report: Report) {
         days = report.series.flatMap { line in
@@ -34,6 +36,9 @@ package struct LogMarks: Codable, Sendable {
             report.settingChanges.map(\.mark), report.borrowings.map(\.mark),
         ]
         items = lists.flatMap(\.self)
+        imports = Dictionary(
+            report.entries.filter { $0.kind == .import }.map { ($0.id, $0.remark.at.microseconds) },
+            uniquingKeysWith: max)
     }
 }
 
@@ -49,7 +54,9 @@ package struct Addenda: Sendable {
         rest = present
         (rest.series, rest.dropped) = ([], nil)
         rest.alarms.removeAll { known.contains($0.mark) }
-        rest.entries.removeAll { known.contains($0.mark) }
+        rest.entries.removeAll {
+            $0.kind == .import ? $0.remark.at.microseconds <= signed.imports?[$0.id] ?? .min : known.contains($0.mark)
+        }
         rest.limitChanges.removeAll { known.contains($0.mark) }
         rest.settingChanges.removeAll { known.contains($0.mark) }
         rest.borrowings.removeAll { known.contains($0.mark) }
@@ -96,9 +103,7 @@ extension Alarm {
 }
 
 extension JournalEntry {
-    fileprivate var mark: String {
-        "entry \(id) \(kind == .import ? "\(remark.at.microseconds)" : "\(withdrawal != nil)")"
-    }
+    fileprivate var mark: String { "entry \(id) \(withdrawal != nil)" }
 }
 
 extension LimitChanges.Row {

@@ -44,8 +44,8 @@ struct LogScope {
     func shown(_ entry: JournalEntry) -> JournalEntry? {
         guard entry.kind == .import else { return has(entry) ? entry : nil }
         var part = entry
-        part.importedSpans = entry.importedSpans.filter {
-            $1.span.overlaps(span) && has($0, from: $1.span.lowerBound, through: $1.span.upperBound)
+        part.importedSpans = entry.importedSpans.cut { device, own in
+            times(of: device).filter { own.span.clamped(to: $0).overlaps(span) }
         }
         guard let at = part.importedSpans.whole?.at else { return nil }
         part.remark = Alarm.Remark(by: entry.remark.by, at: at, note: "")
@@ -96,8 +96,12 @@ struct LogScope {
     private func has(_ path: String?, at time: Instant) -> Bool { has(past.places.home(path ?? "", at: time)) }
 
     private func has(_ device: DeviceID, from: Instant, through: Instant) -> Bool {
-        let stays = past.stays(of: device).filter { has($0.value) }.map(\.span) + (postings[device] ?? [])
-        return stays.contains { from < $0.upperBound && $0.lowerBound <= through && $0.overlaps(span) }
+        times(of: device).contains { from < $0.upperBound && $0.lowerBound <= through && $0.overlaps(span) }
+    }
+
+    /// When a device was in the log's places. The times may overlap.
+    private func times(of device: DeviceID) -> [Range<Instant>] {
+        past.stays(of: device).filter { has($0.value) }.map(\.span) + (postings[device] ?? [])
     }
 }
 

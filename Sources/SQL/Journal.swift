@@ -39,7 +39,9 @@ package enum JournalTable {
         ("journal", "body", "ALTER TABLE journal ADD COLUMN body \(dialect == .sqlite ? "BLOB" : "bytea");")
     }
 
-    static func insert(_ entry: JournalEntry, _ connection: some SQLConnection) throws {
+    static func insert<Connection: SQLConnection>(_ entry: JournalEntry, _ connection: Connection) throws(Connection
+        .Fault)
+    {
         let (readings, remark) = (entry.readings, entry.remark)
         try connection.run(
             """
@@ -56,7 +58,9 @@ package enum JournalTable {
     }
 
     /// - Returns: Whether the table has the entry.
-    static func widen(_ entry: JournalEntry, _ connection: some SQLConnection) throws -> Bool {
+    static func widen<Connection: SQLConnection>(_ entry: JournalEntry, _ connection: Connection) throws(Connection
+        .Fault) -> Bool
+    {
         try connection.run(
             """
             UPDATE journal SET start = CASE WHEN start < $2 THEN start ELSE $2 END,
@@ -82,16 +86,39 @@ package enum JournalTable {
             """, [.time(.epoch), .time(time)])
     }
 
-    /// The traces that find no room widen one import without devices, so that the logs of their times say that they are cut.
+    /// Those that find no room widen one import without devices, so that the logs of their times say that they are cut.
+    /// - Returns: false if one has found none.
+    @discardableResult
+    package static func add<Connection: SQLConnection>(traces: [JournalEntry], _ connection: Connection)
+        throws(Connection.Fault) -> Bool
+    {
+        var (room, isWhole) = (Int64?.none, true)
+        for entry in traces where try !widen(entry, connection) {
+            if room == nil { room = try Self.room(forTraces: true, connection) }
+            if let left = room, left > 0 {
+                room = left - 1
+                try insert(entry, connection)
+                continue
+            }
+            var overflow = JournalEntry(.import, entry.remark)
+            (overflow.id, overflow.span, isWhole) = ("overflow", entry.span, false)
+            if try !widen(overflow, connection) { try insert(overflow, connection) }
+        }
+        return isWhole
+    }
+
+    /// The copies of a strike always find room, or a full journal would apply only a part of it.
     static func admits(_ entry: JournalEntry, _ connection: some SQLConnection) throws -> Bool {
-        let (traces, isTrace) = (JournalEntry.Kind.traces, JournalEntry.Kind.traces.contains(entry.kind))
+        try (entry.kind == .strike && entry.link != nil) || room(forTraces: false, connection) > 0
+    }
+
+    private static func room<Connection: SQLConnection>(forTraces: Bool, _ connection: Connection)
+        throws(Connection.Fault) -> Int64
+    {
         let count = try connection.int64(
-            "SELECT count(*) FROM journal WHERE kind \(isTrace ? "IN" : "NOT IN") (\(list(traces)))")
-        guard count ?? 0 >= JournalEntry.countMax else { return true }
-        var overflow = JournalEntry(.import, entry.remark)
-        (overflow.id, overflow.span) = ("overflow", entry.span)
-        if isTrace, try !widen(overflow, connection) { try insert(overflow, connection) }
-        return false
+            "SELECT count(*) FROM journal WHERE kind \(forTraces ? "IN" : "NOT IN") (\(list(JournalEntry.Kind.traces)))"
+        )
+        return Int64(JournalEntry.countMax) - (count ?? 0)
     }
 
     private static func list(_ kinds: Set<JournalEntry.Kind>) -> String {
@@ -142,6 +169,9 @@ extension SQLStore {
 
     package func add(_ entry: JournalEntry) async throws(StoreError) -> Bool {
         try await write("writing into the journal") { connection in
+            if JournalEntry.Kind.traces.contains(entry.kind) {
+                return try JournalTable.add(traces: [entry], connection)
+            }
             if entry.kind.widens, try JournalTable.widen(entry, connection) { return true }
             guard try JournalTable.admits(entry, connection) else { return false }
             try JournalTable.insert(entry, connection)

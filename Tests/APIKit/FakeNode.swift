@@ -70,6 +70,7 @@ final class FakeNode: NodeStandIn {
     static let start = Instant(microseconds: 1_795_359_845_000_000)
 
     private let state = Mutex(State())
+    let beforeCommit = Mutex<(@Sendable ([Instant]) async -> Void)?>(nil)
     let offline = AsyncStream<[OfflineReport]>.makeStream()
     private let offers = DispatchSemaphore(value: 0)
     private let subscriptions = DispatchSemaphore(value: 0)
@@ -90,6 +91,7 @@ final class FakeNode: NodeStandIn {
     }
 
     func refusal(waited: Int64) -> AcceptError? { now.busy }
+    func precedeCommits(with work: (@Sendable ([Instant]) async -> Void)?) { beforeCommit.withLock { $0 = work } }
     func refuseForOverload() -> AcceptError { .overloaded(retryAfterSeconds: 1) }
 
     func offer(_ batch: ReadingBatch, answer: @escaping @Sendable (AcceptError?) -> Void) {
@@ -192,12 +194,13 @@ final class FakeNode: NodeStandIn {
         return now.rows.first { $0.device == device }
     }
 
-    func delete(_ device: DeviceID) async throws(StoreError) -> Bool {
+    func delete(_ device: DeviceID, leaving lines: [JournalEntry]) async throws(StoreError) -> Bool {
         if let error = now.storeError { throw error }
         guard now.rows.contains(where: { $0.device == device }) else { return false }
         change { state in
             state.rows.removeAll { $0.device == device }
             state.deleted.append(device)
+            state.journal += lines
         }
         return true
     }

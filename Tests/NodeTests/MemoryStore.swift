@@ -238,7 +238,7 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
     func devices(after: DeviceID?, limit: Int) async throws(StoreError) -> [DeviceRow] { [] }
     func device(_ device: DeviceID) async throws(StoreError) -> DeviceRow? { content.withLock { $0.devices[device] } }
 
-    func delete(_ device: DeviceID, isKnown: Bool) async throws(StoreError) -> Instant? {
+    func delete(_ device: DeviceID, isKnown: Bool, leaving lines: [JournalEntry]) async throws(StoreError) -> Instant? {
         try access { content in
             guard isKnown || content.readings.keys.contains(where: { $0.series.device == device }) else { return nil }
             content.readings = content.readings.filter { $0.key.series.device != device }

@@ -181,7 +181,7 @@ struct NodeTests {
             store.content.withLock { $0.answersLost = 1 }
             try await node.intake.accept(Self.batch(1, count: 1))
             try await until { await node.readings.latest(Self.all).devices.count == 1 }
-            #expect(try await node.fleet.delete(DeviceID(unchecked: "device-0")))
+            #expect(try await node.fleet.delete(DeviceID(unchecked: "device-0"), leaving: []))
             try await until { await node.status.cluster().ledger.pending == 0 }
             #expect(await node.readings.latest(Self.all).devices.isEmpty)
         }
@@ -193,9 +193,9 @@ struct NodeTests {
         try await withNode(store: store) { node in
             try await node.intake.accept(Self.batch(1, count: 3))
             try await until { await node.status.cluster().ledger.pending == 0 }
-            #expect(try await node.fleet.delete(DeviceID(unchecked: "device-1")))
+            #expect(try await node.fleet.delete(DeviceID(unchecked: "device-1"), leaving: []))
             #expect(await node.readings.latest(Self.all).devices.map(\.device.text) == ["device-0", "device-2"])
-            #expect(try await !node.fleet.delete(DeviceID(unchecked: "nobody")))
+            #expect(try await !node.fleet.delete(DeviceID(unchecked: "nobody"), leaving: []))
         }
     }
 

@@ -19,6 +19,7 @@ import Upkeep
         func report() async -> FleetReport { told.withLock { $0 } }
         func settle(_ report: FleetReport) async -> [String] { [] }
         func forget(_ tombstones: [Tombstone]) async {}
+        func lines(ofDeleting device: DeviceID) -> [JournalEntry] { [] }
         func set(_ members: [FleetReport.Member], orphaned: UInt64? = 0) {
             told.withLock { $0 = FleetReport(members: members, orphaned: orphaned) }
         }

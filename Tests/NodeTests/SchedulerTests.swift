@@ -45,6 +45,7 @@ import Upkeep
         }
         func settle(_ report: FleetReport) async -> [String] { [] }
         func forget(_ tombstones: [Tombstone]) async {}
+        func lines(ofDeleting device: DeviceID) -> [JournalEntry] { [] }
     }
 
     /// Keeps what was logged.

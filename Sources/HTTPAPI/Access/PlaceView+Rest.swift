@@ -38,6 +38,7 @@ extension PlaceView {
     func isToBlameForFutureTimes() -> Bool { false }
     func accept(_: ReadingBatch) throws(AcceptError) { throw .draining }
     func offer(_: ReadingBatch, answer: @escaping @Sendable (AcceptError?) -> Void) { answer(.draining) }
+    func precedeCommits(with _: (@Sendable ([Instant]) async -> Void)?) {}
     func refusal(waited: Int64) -> AcceptError? { .draining }
     func refuseForOverload() -> AcceptError { .draining }
     func countRejected(_: Int) {}
@@ -45,7 +46,7 @@ extension PlaceView {
     func report(_: [OfflineReport]) -> Set<OfflineReport> { [] }
     func link(_: String) throws(StoreError) -> SeenLink? { throw Self.refused }
     func delete(_: ReadingChoice, by: String) throws(StoreError) -> Int { throw Self.refused }
-    func delete(_: DeviceID) throws(StoreError) -> Bool { throw Self.refused }
+    func delete(_: DeviceID, leaving _: [JournalEntry]) throws(StoreError) -> Bool { throw Self.refused }
     func retire(_: DeviceID, by: String) throws(StoreError) -> Bool { throw Self.refused }
     func restore(_: DeviceID) throws(StoreError) -> Bool { throw Self.refused }
     func prunePlan(limit: Int) throws(StoreError) -> PrunePlan { throw Self.refused }

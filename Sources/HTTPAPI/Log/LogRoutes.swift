@@ -94,10 +94,7 @@ struct LogRoutes {
         let existed = try await handlers.asking { () async throws(StoreError) in
             let lines = try await DeletionLines.of(
                 try await node.fleet.device(device), remark, in: plant, first: node.archive.firstReading)
-            // On a full disk, only the deletion makes room for its lines.
-            guard try await node.fleet.delete(device) else { return false }
-            for line in lines { _ = try await node.records.add(line) }
-            return true
+            return try await node.fleet.delete(device, leaving: lines)
         }
         guard existed else { throw Handlers.unknownDevice }
         return Answer(.noContent)

@@ -40,7 +40,7 @@ struct JournalKeeper: JournalService {
         var all = [entry] + (entry.kind == .strike ? try await family.copies(of: entry) : [])
         for index in all.indices {
             if index > 0 { all[index].id = JournalEntry.id(using: &random) }
-            guard try await store.add(all[index]) || index > 0 else { return nil }
+            guard try await store.add(all[index]) else { return nil }
             await journalGuard?.note(all[index])
         }
         for one in all { try await restudy(after: one) }

@@ -9,6 +9,7 @@ import Upkeep
 struct DeviceDesk: FleetService {
     let store: any Store
     let eraser: Eraser
+    let journalGuard: JournalGuard?
     let scoring: Scoring
     let peers: Peers
     let plantKeeper: PlantKeeper
@@ -28,9 +29,10 @@ struct DeviceDesk: FleetService {
     }
 
     /// Deletes a device from the store, then from every owner, since several may hold it during a hand-over.
-    func delete(_ device: DeviceID) async throws(StoreError) -> Bool {
+    func delete(_ device: DeviceID, leaving lines: [JournalEntry]) async throws(StoreError) -> Bool {
         let isKnown = await isKnown(device)
-        guard let time = try await eraser.delete(device, isKnown: isKnown) else { return false }
+        guard let time = try await eraser.delete(device, isKnown: isKnown, leaving: lines) else { return false }
+        for line in lines { await journalGuard?.note(line) }
         await pruned.forget([Tombstone(device: device, time: time)])
         await reception.forgetRejected(device)
         _ = try? await plantKeeper.freshPlant()

@@ -132,22 +132,11 @@ extension PruningRole: PrunedFlock {
         return (isSettled ? unsettled : unsettled + [settings.name]).sorted()
     }
 
-    func lines(ofDeleting devices: [DeviceID]) async throws(StoreError) -> [DeviceID: [JournalEntry]] {
+    func lines(ofDeleting device: DeviceID) async throws(StoreError) -> [JournalEntry] {
         let remark = Alarm.Remark(by: "Starling", at: clock.instant, note: DeletionLines.reason)
-        var lines: [DeviceID: [JournalEntry]] = [:]
-        for device in devices {
-            lines[device] = try await DeletionLines.of(
-                try await store.device(device), remark, in: plantKeeper, first: archive.firstReading)
-        }
-        return lines
-    }
-
-    func record(_ lines: [JournalEntry]) async throws(StoreError) {
-        var random = SystemRandomNumberGenerator()
-        for var line in DeletionLines.shared(lines) {
-            if line.id.isEmpty { line.id = JournalEntry.id(using: &random) }
-            _ = try await store.add(line)
-        }
+        let row = try await store.device(device)
+        return DeletionLines.shared(
+            try await DeletionLines.of(row, remark, in: plantKeeper, first: archive.firstReading))
     }
 
     /// Sends the tombstones to all peers concurrently, one call at a time per peer.

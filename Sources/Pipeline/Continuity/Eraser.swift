@@ -18,12 +18,14 @@ package struct Eraser: Sendable {
     }
 
     /// See `ReadingStore.delete`.
-    package func delete(_ device: DeviceID, isKnown: Bool) async throws(StoreError) -> Instant? {
-        guard let watch else { return try await store.delete(device, isKnown: isKnown) }
+    package func delete(_ device: DeviceID, isKnown: Bool, leaving lines: [JournalEntry]) async throws(StoreError)
+        -> Instant?
+    {
+        guard let watch else { return try await store.delete(device, isKnown: isKnown, leaving: lines) }
         guard try await store.device(device) != nil || isKnown else { return nil }
         let erasure = Erasure(of: device, nil, at: SystemClock().instant, salt: .random(in: 0 ... .max))
         return try await watch.erase(erasure) { erasure throws(StoreError) in
-            erasure.time = try await store.delete(device, isKnown: true) ?? erasure.time
+            erasure.time = try await store.delete(device, isKnown: true, leaving: lines) ?? erasure.time
             return erasure.time
         }
     }

@@ -4,7 +4,7 @@ import Logging
 import Platform
 import Ports
 import Synchronization
-import Telemetry
+package import Telemetry
 import Transport
 import Upkeep
 
@@ -108,7 +108,14 @@ extension Ingest {
         }
     }
 
+    /// See `IntakeService.precedeCommits`.
+    package nonisolated func precedeCommits(with work: (@Sendable ([Instant]) async -> Void)?) {
+        beforeCommit.withLock { $0 = work }
+    }
+
     private nonisolated func commit(_ transaction: StoreTransaction) async {
+        let imports = transaction.batches.map(\.readings).filter(ImportedSpans.hasPast)
+        if !imports.isEmpty { await beforeCommit.withLock { $0 }?(imports.map(\.receivedAt)) }
         if let journal = store as? any JournalStore {
             let inherited = transaction.batches.filter { copying.takeover != nil || $0.position < log.inheritedEnd }
             // A journal that fails must not hold readings back.

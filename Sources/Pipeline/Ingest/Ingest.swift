@@ -51,6 +51,7 @@ package actor Ingest {
     let reserveFile: String?
     /// The log's error while its disk is full.
     let diskFull = Mutex<String?>(nil)
+    let beforeCommit = Mutex<(@Sendable ([Instant]) async -> Void)?>(nil)
     /// The batches that the log has refused.
     package nonisolated let unlogged: AsyncStream<ReadingBatch>
     private let unloggedInput: AsyncStream<ReadingBatch>.Continuation

@@ -11,7 +11,7 @@ enum InheritedImports {
         var untold = batches.reduce(into: ImportedSpans()) { $0.add(ImportedSpans(pastIn: $1)) }
         guard let whole = untold.whole else { return }
         for told in try await store.journal(JournalQuery(.import, in: whole.span)).map(\.importedSpans) {
-            untold = untold.filter { !told.covers($1, of: $0) }
+            untold = untold.cut { told.covers($1, of: $0) ? [] : [$1.span] }
         }
         guard !untold.parts.isEmpty else { return }
         var entry = JournalEntry(.import, Alarm.Remark(by: sender, at: whole.at, note: ""))

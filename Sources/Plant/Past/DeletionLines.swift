@@ -19,11 +19,37 @@ package enum DeletionLines {
         let sensors = plant.plant.names.fittings.ancestry(of: device).map(\.text)
         let past = PastNames(
             plant.plant, changes: try await plant.allChanges(since: .epoch, of: sensors), since: .epoch)
-        return past.stays(of: device).compactMap { span, home in
+        var homes = past.stays(of: device).map { (span: $0.span, path: $0.value.path) }
+        // A fitting that is dated back has put the sensor into a place before its names say so.
+        for metric in sensors.count > 1 ? row.metrics : [] {
+            let postings = try await Posting.all(
+                of: Series(device: device, metric: metric), past, plant.plant.names.fittings, first: first)
+            homes += postings.map { ($0.span, $0.home.path) }
+        }
+        return joined(homes, within: start..<remark.at).enumerated().map { index, home in
             var entry = JournalEntry(.deletion, remark)
-            (entry.link, entry.place) = (device.text, home.path.isEmpty ? nil : home.path)
-            entry.span = span.clamped(to: start..<remark.at)
-            return entry.span.isEmpty ? nil : entry
+            entry.id = "deleted-\(remark.at.microseconds)-\(FNV1a.hash(device.text))-\(index)"
+            (entry.link, entry.place, entry.span) = (device.text, home.path.isEmpty ? nil : home.path, home.span)
+            return entry
+        }
+    }
+
+    /// Joins the times of one place that meet, and leaves out a time without a place that another one covers.
+    private static func joined(_ homes: [(span: Range<Instant>, path: String)], within range: Range<Instant>)
+        -> [(span: Range<Instant>, path: String)]
+    {
+        var (all, last) = ([(span: Range<Instant>, path: String)](), [String: Int]())
+        for (whole, path) in homes.sorted(by: { $0.span.lowerBound < $1.span.lowerBound }) {
+            guard case let span = whole.clamped(to: range), !span.isEmpty else { continue }
+            if let index = last[path], span.lowerBound <= all[index].span.upperBound {
+                all[index].span = all[index].span.joined(with: span)
+            } else {
+                last[path] = all.count
+                all.append((span, path))
+            }
+        }
+        return all.filter { one in
+            !one.path.isEmpty || !all.contains { !$0.path.isEmpty && $0.span.joined(with: one.span) == $0.span }
         }
     }
 

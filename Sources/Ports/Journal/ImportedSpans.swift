@@ -25,11 +25,20 @@ package struct ImportedSpans: Hashable, Sendable {
 
     package init() {}
 
-    /// Takes the readings that are history, or older than any buffer of an agent.
+    /// A reading is of the past if it is history, or older than any buffer of an agent.
+    private static func edge(of batch: ReadingBatch) -> Instant {
+        batch.receivedAt.advanced(
+            byMicroseconds: -(batch.holdsHistory ? ReadingBatch.historyAge : ReadingBatch.bufferedAgeMax))
+    }
+
+    package static func hasPast(_ batch: ReadingBatch) -> Bool {
+        let edge = edge(of: batch)
+        return batch.times.contains { $0 < edge }
+    }
+
     package init(pastIn batch: ReadingBatch) {
-        let age = batch.holdsHistory ? ReadingBatch.historyAge : ReadingBatch.bufferedAgeMax
-        let edge = batch.receivedAt.advanced(byMicroseconds: -age)
-        guard batch.times.contains(where: { $0 < edge }) else { return }
+        guard Self.hasPast(batch) else { return }
+        let edge = Self.edge(of: batch)
         var runs = [Part?](repeating: nil, count: batch.series.count)
         for (number, time) in zip(batch.seriesIndices, batch.times) where time < edge {
             let (index, own) = (Int(number), time..<time.advanced(byMicroseconds: 1))
@@ -88,10 +97,14 @@ package struct ImportedSpans: Hashable, Sendable {
         own[index] = Part(own[index].span.joined(with: part.span), at: max(own[index].at, part.at))
     }
 
-    package func filter(_ isKept: (DeviceID, Part) -> Bool) -> ImportedSpans {
+    /// - Parameter times: Gives the times of a part that stay.
+    package func cut(to times: (DeviceID, Part) -> [Range<Instant>]) -> ImportedSpans {
         var kept = ImportedSpans()
         for (device, own) in parts {
-            if case let rest = own.filter({ isKept(device, $0) }), !rest.isEmpty { kept.parts[device] = rest }
+            let rest = own.flatMap { part in
+                times(device, part).filter(part.span.overlaps).map { Part(part.span.clamped(to: $0), at: part.at) }
+            }
+            if !rest.isEmpty { kept.parts[device] = rest }
         }
         return kept
     }

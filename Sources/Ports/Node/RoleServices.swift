@@ -8,6 +8,9 @@ package protocol IntakeService: Sendable {
     /// The callback form of `accept`. `answer` is called once, on any thread, with the error if the batch was refused.
     func offer(_ batch: ReadingBatch, answer: @escaping @Sendable (AcceptError?) -> Void)
 
+    /// Has each commit of imported readings wait for `work`, which gets their times of receipt. Nil ends that.
+    func precedeCommits(with work: (@Sendable ([Instant]) async -> Void)?)
+
     /// A quick check of why a batch would be refused now; nil if it may be accepted. Lets the server refuse a request
     /// without reading it.
     /// - Parameter waited: how long the request may already have been queued, in microseconds.
@@ -97,8 +100,9 @@ package protocol FleetService: Sendable {
     func devices(after: DeviceID?, limit: Int) async throws(StoreError) -> [DeviceRow]
     func device(_ device: DeviceID) async throws(StoreError) -> DeviceRow?
 
+    /// - Parameter lines: What the journal gets with the deletion, and only then.
     /// - Returns: false if the device is unknown.
-    func delete(_ device: DeviceID) async throws(StoreError) -> Bool
+    func delete(_ device: DeviceID, leaving lines: [JournalEntry]) async throws(StoreError) -> Bool
 
     /// Unhides a device: it appears in `latest` and counts as active, as if it had just reported.
     /// - Returns: false if there is no such device.

@@ -84,6 +84,8 @@ package struct SilentDevice: Hashable, Sendable {
     /// The number of stored readings, used to detect new ones.
     package let readings: UInt64
     package let isHidden: Bool
+    /// What its deletion adds to the journal, in the same transaction.
+    package var lines: [JournalEntry] = []
 
     package init(device: DeviceID, lastHeard: Instant, readings: UInt64, isHidden: Bool) {
         self.device = device

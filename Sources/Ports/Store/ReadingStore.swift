@@ -118,12 +118,12 @@ package protocol ReadingStore: Sendable {
     func devices(after: DeviceID?, limit: Int) async throws(StoreError) -> [DeviceRow]
     func device(_ device: DeviceID) async throws(StoreError) -> DeviceRow?
 
-    /// In one transaction, deletes the device and writes an audit row and a tombstone with the store's time. Its
-    /// readings become unreachable; `sweep` removes them later.
+    /// In one transaction, deletes the device and writes an audit row, the journal's `lines` and a tombstone with the
+    /// store's time. Its readings become unreachable; `sweep` removes them later.
     /// - Parameter isKnown: whether an owner knows the device. If so, the tombstone is written even if its first
     ///   readings have not reached the store.
     /// - Returns: the tombstone's time; nil, writing nothing, if the device is unknown.
-    func delete(_ device: DeviceID, isKnown: Bool) async throws(StoreError) -> Instant?
+    func delete(_ device: DeviceID, isKnown: Bool, leaving lines: [JournalEntry]) async throws(StoreError) -> Instant?
 
     /// Removes the rows of deleted devices for about `microseconds`, and at least one batch. The next `prepare`,
     /// `flush` or `sweep` on any node continues. Errors are ignored, since the rows are already invisible.
@@ -152,8 +152,8 @@ extension ReadingStore {
         of series: Series, from: Instant, to: Instant, points: Int
     ) async throws(StoreError) -> [HistoryPoint]? { nil }
 
-    package func delete(_ device: DeviceID) async throws(StoreError) -> Instant? {
-        try await delete(device, isKnown: false)
+    package func delete(_ device: DeviceID, isKnown: Bool = false) async throws(StoreError) -> Instant? {
+        try await delete(device, isKnown: isKnown, leaving: [])
     }
 }
 

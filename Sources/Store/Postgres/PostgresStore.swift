@@ -189,9 +189,11 @@ package final class PostgresStore: ReadingStore, ModelStore, AlertStore, FaultSt
         }
     }
 
-    package func delete(_ device: DeviceID, isKnown: Bool) async throws(StoreError) -> Instant? {
+    package func delete(_ device: DeviceID, isKnown: Bool, leaving lines: [JournalEntry]) async throws(StoreError)
+        -> Instant?
+    {
         try await use(upkeep, "deleting device \(device)") { link throws(Failure) in
-            try DeletionSQL.entomb(device, isKnown: isKnown, link)
+            try DeletionSQL.entomb(device, isKnown: isKnown, leaving: lines, link)
         }
     }
 

@@ -115,9 +115,11 @@ package final class SQLiteStore: ReadingStore, ModelStore, AlertStore, FaultStor
         }
     }
 
-    package func delete(_ device: DeviceID, isKnown: Bool) async throws(StoreError) -> Instant? {
+    package func delete(_ device: DeviceID, isKnown: Bool, leaving lines: [JournalEntry]) async throws(StoreError)
+        -> Instant?
+    {
         try await reaching { () async throws(StoreError) in
-            try await self.writer.entomb(device, isKnown: isKnown)
+            try await self.writer.entomb(device, isKnown: isKnown, leaving: lines)
         }
     }
 

@@ -7,7 +7,7 @@ extension Writer {
     /// Atomically deletes the device and its series, which makes its readings unreachable. `sweep` later removes the
     /// readings, possibly millions. IDs are never reused, so new readings of the device cannot mix with them.
     /// - Returns: The tombstone's time, or nil if neither the store nor the caller knows the device.
-    func entomb(_ device: DeviceID, isKnown: Bool) throws(StoreError) -> Instant? {
+    func entomb(_ device: DeviceID, isKnown: Bool, leaving lines: [JournalEntry]) throws(StoreError) -> Instant? {
         try transaction("deleting device \(device)") { _, connection in
             // Read the clock under the write lock, so that all earlier commits are older than the tombstone.
             let now = clock()
@@ -23,6 +23,7 @@ extension Writer {
                 try connection.statement(Self.countDeletion).run()
             }
             try connection.audit(.delete, job: AuditRow.operatorJob, of: device, "an operator asked for it", nil)
+            try JournalTable.add(traces: lines, connection)
             return try Self.leave(Tombstone(device: device, time: now), connection)
         }
     }

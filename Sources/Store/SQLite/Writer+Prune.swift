@@ -36,7 +36,7 @@ extension Writer {
         try fenced(token, "deleting silent devices") { connection in
             let now = clock()
             let look = try SilentDevices.Look(connection)
-            var gone: [Tombstone] = []
+            var (gone, lines) = ([Tombstone](), [JournalEntry]())
             let devices = devices.prefix(SQLiteLimits.deletedAtOnceMax)
             let deletable = try SparedDevices.deletable(among: devices.map(\.device), connection)
             for asked in devices where deletable.contains(asked.device) {
@@ -47,7 +47,9 @@ extension Writer {
                 let time = try Self.leave(asked.tombstone(at: now), connection)
                 gone.append(Tombstone(device: asked.device, time: time))
                 try connection.audit(.delete, of: asked.device, reason, token)
+                lines += asked.lines
             }
+            try JournalTable.add(traces: lines, connection)
             return gone
         }
     }

@@ -11,13 +11,6 @@ package protocol PrunedFlock: Sendable {
     func settle(_ report: FleetReport) async -> [String]
     /// Has all owners drop the state of devices that were deleted from the store.
     func forget(_ tombstones: [Tombstone]) async
-    /// The lines that each device would leave in the monthly logs.
-    func lines(ofDeleting devices: [DeviceID]) async throws(StoreError) -> [DeviceID: [JournalEntry]]
-    func record(_ lines: [JournalEntry]) async throws(StoreError)
-}
-
-/// A flock that keeps no logs.
-extension PrunedFlock {
-    package func lines(ofDeleting _: [DeviceID]) async throws(StoreError) -> [DeviceID: [JournalEntry]] { [:] }
-    package func record(_: [JournalEntry]) async throws(StoreError) {}
+    /// The lines that a device would leave in the monthly logs.
+    func lines(ofDeleting device: DeviceID) async throws(StoreError) -> [JournalEntry]
 }

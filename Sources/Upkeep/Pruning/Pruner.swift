@@ -200,14 +200,13 @@ package struct Pruner: Sendable {
         let reason = "not heard for \(SpanText(microseconds: rules.deleteAfter ?? 0)) while the flock listened"
         var rest = doomed[...]
         while !rest.isEmpty {
-            let part = Array(rest.prefix(Self.deletedAtOnceMax))
+            var part = Array(rest.prefix(Self.deletedAtOnceMax))
             rest = rest.dropFirst(part.count)
-            let lines = try await flock.lines(ofDeleting: part.map(\.device))
+            for index in part.indices { part[index].lines = try await flock.lines(ofDeleting: part[index].device) }
             guard await mayAct() else { return false }
             let tombstones = try await store.delete(part, reason: reason, token)
             counts.deleted += tombstones.count
             await flock.forget(tombstones)
-            try await flock.record(tombstones.flatMap { lines[$0.device] ?? [] })
         }
         return try await drop(&counts)
     }

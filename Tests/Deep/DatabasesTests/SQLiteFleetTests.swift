@@ -14,6 +14,28 @@ import Testing
         folder = try DatabaseFolder()
     }
 
+    @Test func aFullJournalMarksItsOverflowAndTakesAStrikeWhole() async throws {
+        let store = try await folder.prepared()
+        try RawDatabase(folder.database).execute(
+            """
+            WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < \(JournalEntry.countMax) - 1)
+            INSERT INTO journal (id, kind, start, finish, author, written, words)
+            SELECT kind || n, kind, 0, 0, '', 0, '' FROM numbers, (SELECT 'note' AS kind UNION SELECT 'deletion')
+            """)
+        func entry(_ kind: JournalEntry.Kind, _ id: String, at time: Int64, link: String? = nil) -> JournalEntry {
+            var entry = JournalEntry(kind, Alarm.Remark(by: "Bo", at: Instant(microseconds: time), note: ""))
+            (entry.id, entry.link) = (id, link)
+            return entry
+        }
+        let lines = [5, 7, 9].map { entry(.deletion, "line \($0)", at: $0) }
+        _ = try await store.delete(DeviceID(unchecked: "d"), isKnown: true, leaving: lines)
+        let marks = try await store.journal(JournalQuery(.import))
+        #expect(marks.map(\.span) == [Instant(microseconds: 7)..<Instant(microseconds: 9)] && marks[0].body.isEmpty)
+        #expect(try await store.add(entry(.strike, "last", at: 1)))
+        #expect(try await store.add(entry(.strike, "copy", at: 1, link: "last")))
+        #expect(try await !store.add(entry(.strike, "next", at: 1)))
+    }
+
     /// Most of the fleet is active, and a hundred devices are pruned.
     @Test func aHundredOfAHundredThousandDevices() async throws {
         let store = try await folder.prepared()

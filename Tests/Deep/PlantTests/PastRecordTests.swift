@@ -6,70 +6,15 @@ import Testing
 
 extension Serial {
     /// What changes a past day leaves a line, and the log, the summaries and the charts give one answer.
-    @Suite(.tags(.waits), .timeLimit(.minutes(5))) struct PastRecordTests {
-        /// 2025-03-01 00:00 UTC.
-        private static let (start, hour, day) = (1_740_787_200, 3_600, 86_400)
-        private static let march = "from=\(start)&to=\(start + 31 * day)"
-
+    @Suite(.tags(.waits), .timeLimit(.minutes(5))) struct PastRecordTests: PastRecordSuite {
         private let folder: TemporaryFolder
-        private var place: NodeProcess.Place
-        private var node: NodeProcess
-        private var root: SetupClient { SetupClient.root(node) }
+        var place: NodeProcess.Place
+        var node: NodeProcess
 
         init() throws {
             folder = try TemporaryFolder()
-            place = try Nodes.place(in: folder, ["--time-zone", "UTC"])
-            place.environment["STARLING_API_KEYS"] = "admin:\(SetupClient.rootKey)"
+            place = try Self.place(in: folder)
             node = try NodeProcess.ready(at: place)
-        }
-
-        private mutating func restart(with flags: [String] = []) throws {
-            try Nodes.stop(node)
-            place.moreArguments += flags
-            node = try NodeProcess.ready(at: place)
-        }
-
-        private func send(_ device: String, _ type: String = "t", _ readings: [(Int, Double)], query: String = "")
-            throws
-        {
-            let messages = readings.map { SetupClient.message(device, $0, [(type, $1)]) }
-            try root.must("POST", "/data" + query, "[\(messages.joined(separator: ","))]")
-            try node.expect("the store has them") { try root.ask("GET", "/cluster").text.contains(#""pending":0,"#) }
-        }
-
-        private func hourly(days: Int = 3, _ value: (Int) -> Double) -> [(Int, Double)] {
-            (0..<24 * days).map { (Self.start + $0 * Self.hour, value($0)) }
-        }
-
-        private func list(_ name: String, of path: String) throws -> [[String: Any]] {
-            try #require(try root.must("GET", path)[name] as? [[String: Any]])
-        }
-
-        private func corrections(_ place: String = "") throws -> [String] {
-            try list("corrections", of: "/report?month=2025-03&place=\(place)").compactMap { $0["kind"] as? String }
-        }
-
-        private func summed(_ figure: String, _ device: String, _ type: String = "t") throws -> [Double?] {
-            try list("periods", of: "/history?device_id=\(device)&type=\(type)&every=1d&\(Self.march)").map {
-                $0[figure] as? Double
-            }
-        }
-
-        private func logged(_ figure: String) throws -> [Double?] {
-            try list("series", of: "/report?month=2025-03").flatMap { $0["days"] as? [[String: Any]] ?? [] }.map {
-                $0[figure] as? Double
-            }
-        }
-
-        @Test func historyByAnyRouteHasALineInItsOwnPlaceAndMonth() throws {
-            for (device, place) in ["a": "North", "b": "South", "c": "West"] {
-                try root.must("PATCH", "/devices/\(device)", #"{"place":"\#(place)"}"#)
-            }
-            try send("a", "t", [(Self.start, 1)], query: "?history=true")
-            try send("b", "t", [(Self.start - 40 * Self.day, 1)], query: "?history=true")
-            try root.must("POST", "/write?precision=s", "m,device_id=c t=1 \(Self.start)")
-            try node.expect("the third device") { try root.ask("GET", "/devices/c").status == 200 }
-            #expect(try ["North", "South", "West"].map(corrections) == [["import"], [], ["import"]])
         }
 
         @Test func aCorrectedValueAtAStruckTimeCounts() throws {
@@ -114,6 +59,37 @@ extension Serial {
             #expect(try summed("max", "a", "x") == [6, 89])
         }
 
+        @Test func anOldStrikeOnANewOperandLeavesTheEarlierResults() throws {
+            for type in ["t", "u", "v"] { try send("a", type, [(Self.start - Self.hour, 1)]) }
+            try root.must("PATCH", "/devices/a/metrics/x", #"{"formula":{"operation":"sum","of":["u","v"]}}"#)
+            let rows = hourly(days: 1) { _ in 5 }.map { SetupClient.message("a", $0, [("t", $1), ("u", 1), ("v", 2)]) }
+            try root.must("POST", "/data", "[\(rows.joined(separator: ","))]")
+            try node.expect("the derived readings") {
+                try root.ask("GET", "/history?device_id=a&type=x&\(Self.march)").text.ranges(of: #""value":3"#).count
+                    == 24
+            }
+            _ = try strike("a", hour: 5)
+            let before = try logged("count")
+            try root.must("PATCH", "/devices/a/metrics/x", #"{"formula":{"operation":"sum","of":["t","u"]}}"#)
+            #expect(try summed("count", "a", "x") == [24] && logged("count") == before)
+        }
+
+        @Test func aFirstFormulaGivesNoResultOfAReadingThatWasStruckBefore() throws {
+            let rows = hourly(days: 1) { $0 == 5 ? 900 : 5 }.map {
+                SetupClient.message("a", $0, [("t", $1), ("u", 1)])
+            }
+            try root.must("POST", "/data", "[\(rows.joined(separator: ","))]")
+            try send("a", "u", [(Self.start + Self.day, 1)])
+            _ = try strike("a", hour: 5)
+            try root.must("PATCH", "/devices/a/metrics/x", #"{"formula":{"operation":"difference","of":["t","u"]}}"#)
+            try root.must("POST", "/data", "[\(rows.joined(separator: ","))]")
+            try node.expect("the derived readings") {
+                try root.ask("GET", "/history?device_id=a&type=x&\(Self.march)").text.ranges(of: #""value":4"#).count
+                    >= 23
+            }
+            #expect(try summed("max", "a", "x").first == 4)
+        }
+
         @Test func aReplacedSensorKeepsItsErrorsUnitsAndStrikes() throws {
             let values = [5: 50.0, 9: -127]
             try send("old", "t", hourly(days: 2) { values[$0] ?? ($0 < 24 ? 4 : 41) })
@@ -156,16 +132,6 @@ extension Serial {
             let gaps = try root.ask(
                 "GET", "/history/gaps?device_id=a&type=t&from=\(Self.start)&to=\(Self.start + 60 * Self.hour)")
             #expect(gaps.text.matches(of: /-(\d\dT\d\d)/).map(\.1) == ["02T06", "02T16", "02T16", "03T02"])
-        }
-
-        @Test func anImportAfterTheSigningIsAnAddendumButNoneInAMonthThatItSkips() throws {
-            try send("a", "t", [(Self.start - 20 * Self.day, 1), (Self.start + 50 * Self.day, 1)])
-            #expect(try corrections() == [])
-            try send("a", "t", [(Self.start, 1)])
-            try root.must("POST", "/report/sign", #"{"month":"2025-03"}"#)
-            try send("a", "t", [(Self.start + Self.hour, 2)])
-            let page = try root.ask("GET", "/report?month=2025-03&format=html").text
-            #expect(page.ranges(of: "Readings were imported").count == 2)
         }
 
         @Test func summariesAndChartsUseTheSettingsOfTheirTime() throws {
@@ -235,22 +201,6 @@ extension Serial {
             try send("a", "set", [(first + 45, 20)])
             try send("a", "t", [(first + 50, 25)])
             #expect(try newest() == 5 && errors().last == 5)
-        }
-
-        @Test mutating func whatThePrunerRemovesHasALine() throws {
-            for device in ["a", "b"] { try send(device, "t", hourly { _ in 1 }) }
-            try root.must("PATCH", "/devices/a", #"{"place":"North"}"#)
-            let kept = Int(Date().timeIntervalSince1970) - Self.start - Self.day
-            try restart(with: ["--prune-every", "1s", "--retention", "\(kept)s"])
-            try node.expect("the drop") { try summed("count", "a").count == 2 }
-            place.moreArguments.removeLast(2)
-            try restart(with: ["--inactive-after", "2s", "--delete-after", "2s"])
-            #expect(try corrections().contains("retention"), "also without the setting")
-            try node.expect("the deletions") {
-                _ = try root.ask("POST", "/prune/approve")
-                return try corrections().count { $0 == "deletion" } == 2
-            }
-            #expect(try corrections("North").contains("deletion"))
         }
 
         @Test func aManagerCannotUndoWhatWasDatedBack() throws {

@@ -5,6 +5,8 @@ package import Upkeep
 
 /// The pruner's ports, backed by the simulation.
 extension PruneWorld: PrunedFlock {
+    package func lines(ofDeleting _: DeviceID) -> [JournalEntry] { [] }
+
     package func report() async -> FleetReport {
         try? pass()
         var members: [FleetReport.Member] = []

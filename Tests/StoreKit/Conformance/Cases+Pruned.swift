@@ -7,6 +7,7 @@ extension ConformanceCase {
         .init("a device of which something came since is not deleted", notDeleted),
         .init("the tombstone of a silent device lies between its silence and now", middle),
         .init("silent devices among a thousand are deleted whole", amongThousand),
+        .init("a deletion leaves its lines in the journal, and a spared device none", linesGoWithDeletions),
         .init("a tombstone gets no older", tombstoneStays),
         .init("a device with a shelved or unseen alarm is not deleted", sparedForAlarms),
         .init("an incident, an alarm that is back and a new fault spare a device", sparedForNews),
@@ -148,6 +149,23 @@ extension ConformanceCase {
         #expect(audit.allSatisfy { $0.decision == .delete })
         #expect(try await store.delete([], reason: "silent", token).isEmpty)
         #expect(try await store.delete(read, reason: "silent", token).isEmpty)
+    }
+
+    private static func linesGoWithDeletions(_ store: any Store) async throws {
+        func line(_ id: String) -> JournalEntry {
+            var entry = JournalEntry(.deletion, Alarm.Remark(by: "Bo", at: Make.time(0), note: ""))
+            (entry.id, entry.link) = (id, id)
+            return entry
+        }
+        let series = ["asked", "back", "silent"].map { Make.series($0) }
+        try await store.append(series.map { Make.reading($0, 0) })
+        var silent = try await all(store)
+        for index in silent.indices { silent[index].lines = [line(silent[index].device.text), line("shared")] }
+        try await store.append([Make.reading(series[1], 1)])
+        _ = try await store.delete(series[0].device, isKnown: false, leaving: [line("by hand")])
+        _ = try await store.delete(Make.series("unknown").device, isKnown: false, leaving: [line("unknown")])
+        _ = try await store.delete(silent, reason: "silent", try await store.elect("n0"))
+        #expect(try await store.journal(JournalQuery(.deletion)) == ["by hand", "shared", "silent"].map(line))
     }
 
     private static func middle(_ store: any Store) async throws {

@@ -71,7 +71,7 @@ enum SilentDeviceSQL {
             guard let asked = asked[found.device], asked.lastHeard == found.lastHeard,
                 asked.readings == found.readings
             else { return nil }
-            return (rows.int64(row, 4), found, rows.time(row, 5))
+            return (rows.int64(row, 4), asked, rows.time(row, 5))
         }
     }
 
@@ -128,6 +128,7 @@ enum SilentDeviceSQL {
                 try DeletionSQL.forget(gone.map { ($0.id, $0.device.device) }, link)
                 let times = try DeletionSQL.leave(gone.map { $0.device.tombstone(at: $0.now) }, link)
                 try audit(.delete, of: gone.map(\.device.device), reason, token, link)
+                try JournalTable.add(traces: gone.flatMap(\.device.lines), link)
                 return gone.compactMap { one in
                     times[one.device.device].map { Tombstone(device: one.device.device, time: $0) }
                 }

@@ -6,14 +6,18 @@ enum DeletionSQL {
     /// Atomically deletes the device and its series, which makes its readings unreachable. `sweep` later removes the
     /// readings, possibly millions. IDs are never reused, so new readings of the device cannot mix with them.
     /// - Returns: The tombstone's time, or nil if neither the store nor the caller knows the device.
-    static func entomb(_ device: DeviceID, isKnown: Bool, _ link: Link) throws(Failure) -> Instant? {
+    static func entomb(_ device: DeviceID, isKnown: Bool, leaving lines: [JournalEntry], _ link: Link) throws(Failure)
+        -> Instant?
+    {
         guard SafeText.isStorable(device.text) else { return nil }
         return try link.retryingLocks(PostgresLimits.deletionLockAttemptsMax) { link throws(Failure) in
-            try tryToEntomb(device, isKnown: isKnown, link)
+            try tryToEntomb(device, isKnown: isKnown, lines, link)
         }
     }
 
-    private static func tryToEntomb(_ device: DeviceID, isKnown: Bool, _ link: Link) throws(Failure) -> Instant? {
+    private static func tryToEntomb(_ device: DeviceID, isKnown: Bool, _ lines: [JournalEntry], _ link: Link)
+        throws(Failure) -> Instant?
+    {
         try link.transaction { link throws(Failure) in
             try link.script("SET LOCAL lock_timeout = \(PostgresLimits.deletionLockMilliseconds)")
             try takeTurn(link)
@@ -28,6 +32,7 @@ enum DeletionSQL {
                 try link.query(countDeletion)
             }
             try link.audit(.delete, job: AuditRow.operatorJob, of: device, "an operator asked for it", nil)
+            try JournalTable.add(traces: lines, link)
             return try leave([Tombstone(device: device, time: found.time(0, 0))], link)[device]
         }
     }
