@@ -54,8 +54,11 @@ package struct LimitChanges {
             return false
         }
         var known: Set<AlarmLimit?> = []
-        let rows = past.edits.compactMap { change, edit, today -> Row? in
-            let (old, new) = (AlarmLimit(edit.key, today.old), AlarmLimit(edit.key, today.new))
+        let rows = zip(past.edits, past.valuesHeld).compactMap { made, held -> Row? in
+            let (change, edit, today) = made
+            let (old, written) = (AlarmLimit(edit.key, today.old), AlarmLimit(edit.key, today.new))
+            let new =
+                AlarmLimit(edit.key, held).flatMap { written != nil && covering.contains($0) ? $0 : nil } ?? written
             let covers = [old, new].map { $0.map(covering.contains) ?? false }
             known.insert(old)
             // A removal that is dated before the span has left nothing that covers it.

@@ -55,6 +55,14 @@ package struct PastLimits: Sendable {
         }
     }
 
+    /// What has held since each of `edits`. It differs from the edit's value where a fitting, whose steps have no history,
+    /// has rewritten the limit.
+    var valuesHeld: [FactValue] {
+        var found: [FactKey: FactValue] = [:]
+        return edits.reversed().map { exchange(&found[$0.edit.key], with: $0.today.old) ?? plant[$0.edit.key] }
+            .reversed()
+    }
+
     /// A limit that is set again for a reused sensor means its new place, even in the same words. An undo gives it back.
     private static func turns(in changes: [PlantChange]) -> [String: [Turn]] {
         var turns: [String: [Turn]] = [:]

@@ -18,7 +18,8 @@ import Testing
         #expect(try await live(seeds) { LoggingPremises() }.breachesLogged >= seeds.count * Self.stepsCount / 2)
     }
 
-    /// A room goes to another shop; a limit names an awaited sensor; a limit is set again for a reused one, also with an undo.
+    /// A room goes to another shop; a limit names an awaited sensor; a limit is set again for a reused one, also with an undo;
+    /// a limit goes back to the old sensor because the new one is deleted.
     @Test(arguments: [
         [Step(.setPhone), Step(.movePlace, 591, 531, 540)],
         [Step(.enterReplacement, 467, 792, 573), Step(.setLimit, 233, 578, 20)],
@@ -29,6 +30,10 @@ import Testing
         [
             Step(.fitSpare, 368, 170, 768), Step(.fitSpare, 204, 220, 568), Step(.setLimit, 109, 448, 252),
             Step(.undo, 375, 46, 530), Step(.undo, 555, 254, 214),
+        ],
+        [
+            Step(.announce, 490, 507, 619), Step(.enterReplacement, 640, 260, 257), Step(.fit, 341, 667, 548),
+            Step(.setLimit, 82, 578, 40), Step(.closeShop, 523, 672, 81),
         ],
     ])
     func theLogKeepsTheLimitsOfItsTime(_ steps: [Step]) async throws {
