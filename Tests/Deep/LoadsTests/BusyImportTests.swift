@@ -53,6 +53,11 @@ extension Serial {
             }
             let slowest = try send(bodies, to: plant, busyLoops: busyLoops)
             print("beside \(busyLoops) busy loops, a broken limit was told within \(slowest)")
+            // The node joins the boiler's operands in a round of its own, after the store has both.
+            try plant.wait("the derived readings") {
+                let text = try plant.node.get("/history?device_id=boiler&type=spread&format=csv&from=0").text
+                return text.split(whereSeparator: \.isNewline).count > Self.rowsCount
+            }
             var outcome = Outcome()
             for (device, types) in Self.devices + [("boiler", ["flow", "back", "spread"])] {
                 for type in types {
