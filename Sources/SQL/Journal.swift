@@ -108,8 +108,14 @@ package enum JournalTable {
     }
 
     /// The copies of a strike always find room, or a full journal would apply only a part of it.
-    static func admits(_ entry: JournalEntry, _ connection: some SQLConnection) throws -> Bool {
-        try (entry.kind == .strike && entry.link != nil) || room(forTraces: false, connection) > 0
+    /// - Returns: false if the entry has found none.
+    fileprivate static func add(_ entry: JournalEntry, _ connection: some SQLConnection) throws -> Bool {
+        if JournalEntry.Kind.traces.contains(entry.kind) { return try add(traces: [entry], connection) }
+        if entry.kind.widens, try widen(entry, connection) { return true }
+        let isCopy = entry.kind == .strike && entry.link != nil
+        guard try isCopy || room(forTraces: false, connection) > 0 else { return false }
+        try insert(entry, connection)
+        return true
     }
 
     private static func room<Connection: SQLConnection>(forTraces: Bool, _ connection: Connection)
@@ -168,15 +174,7 @@ extension SQLStore {
     }
 
     package func add(_ entry: JournalEntry) async throws(StoreError) -> Bool {
-        try await write("writing into the journal") { connection in
-            if JournalEntry.Kind.traces.contains(entry.kind) {
-                return try JournalTable.add(traces: [entry], connection)
-            }
-            if entry.kind.widens, try JournalTable.widen(entry, connection) { return true }
-            guard try JournalTable.admits(entry, connection) else { return false }
-            try JournalTable.insert(entry, connection)
-            return true
-        }
+        try await write("writing into the journal") { try JournalTable.add(entry, $0) }
     }
 
     package func withdraw(_ id: String, _ remark: Alarm.Remark) async throws(StoreError) {

@@ -247,8 +247,7 @@ package actor Ingest {
         wakesInput.finish()
         let offers = inbox.withLock { inbox in
             inbox.isClosed = true
-            defer { inbox.offers = [] }
-            return inbox.offers
+            return exchange(&inbox.offers, with: [])
         }
         for offer in offers { offer.answer(.draining) }
         for request in requests.values { request.answer(.draining) }
@@ -295,7 +294,6 @@ package actor Ingest {
     }
 
     private func resume(_ waiters: inout [CheckedContinuation<Void, Never>]) {
-        for waiter in waiters { waiter.resume() }
-        waiters = []
+        for waiter in exchange(&waiters, with: []) { waiter.resume() }
     }
 }
