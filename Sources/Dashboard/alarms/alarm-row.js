@@ -1,11 +1,12 @@
 // One alarm: what is wrong, since when, who was told, what people did, and the actions. Each button turns into its own undo.
 
+import { adviceFor } from "../live/advice.js";
 import { alarms } from "../live/alarms.js";
 import { journal } from "../live/journal.js";
 import { may } from "../live/session.js";
 import { element, mark, say } from "../parts/dom.js";
 import { explain } from "../parts/explain.js";
-import { counted, span, when } from "../parts/format.js";
+import { counted, isolated, span, when } from "../parts/format.js";
 import { tell } from "../parts/notice.js";
 import { t } from "../words/language.js";
 import { act, newest } from "./acts.js";
@@ -80,6 +81,7 @@ export class AlarmRow {
     place: element("bdi.alarm-place"),
     reason: element("span.alarm-reason"),
     present: element("span.alarm-present"),
+    advice: element("span.alarm-advice"),
     related: element("button.link.alarm-related", { type: "button", text: t("What else changed?"), on: { click: () => this.#showRelated() } }),
     note: element("button.link.alarm-note", { type: "button", text: t("Note"), on: { click: () => this.#writeNote() } }),
     length: element("b.alarm-length"),
@@ -106,7 +108,7 @@ export class AlarmRow {
       { data: { alarm: alarm.id, of: alarm.device_id } },
       part.priority,
       element("p.alarm-subject", {}, part.device, " ", part.metric, " ", part.place),
-      element("p.alarm-why", {}, part.reason, " ", part.present, " ", element("span.alarm-links", {}, part.related, part.note)),
+      element("p.alarm-why", {}, part.reason, " ", part.present, " ", element("span.alarm-links", {}, part.related, part.note), part.advice),
       element("p.alarm-time", {}, part.length, " ", part.start),
       this.#delivery.element,
       part.actions,
@@ -152,6 +154,8 @@ export class AlarmRow {
     say(part.reason, isGroup(alarm) ? explain(alarm).replace(`${subject.device} `, "") : explain(alarm));
     const earlier = isLimitLater(alarm) && t`the alarm began ${when(Date.parse(alarm.start))}`;
     say(part.present, [this.#context.present(alarm), earlier, alarm.times > 1 && t`came back ${counted(alarm.times - 1, "time")}`, alsoOf(alarm)].filter(Boolean).join(", "));
+    const advice = isOver ? "" : adviceFor(alarm);
+    if (!isStill) say(part.advice, advice && t`What to do: ${isolated(advice)}`);
     part.related.hidden = isSystem(alarm) || alarm.what === "forecast";
     part.note.hidden = !may("operate");
     part.device.href = linkOf(alarm);

@@ -89,7 +89,7 @@ export function alsoOf(alarm) {
  * Returns the innermost place that contains all of the devices, or "".
  * @param {string[]} ids
  */
-function sharedPlace(ids) {
+export function sharedPlace(ids) {
   const [first = [""], ...others] = [...new Set(ids.map((id) => names.place(id)))].map((place) => place.split("/"));
   const end = first.findIndex((part, level) => others.some((other) => other[level] !== part));
   return (end < 0 ? first : first.slice(0, end)).join("/");

@@ -10,7 +10,7 @@ import { fittingText, heirIn } from "./fittings.js";
 const ALL_HOURS = "00:00-24:00";
 /** @type {Record<string, string>} */
 const FIELDS = {
-  name: t("Name"), place: t("Place"), unit: t("Unit"), role: t("Role"), "role rule": t("Role"), valid: t("Valid range"), formula: t("Derived metric"),
+  name: t("Name"), place: t("Place"), kind: t("Kind"), unit: t("Unit"), role: t("Role"), "role rule": t("Role"), valid: t("Valid range"), formula: t("Derived metric"),
   "holds for": t("A value holds"), measures: t("It measures"), rule: t("Rules"), device: t("Devices"), topic: t("Topics"),
 };
 /** @type {Record<string, string>} */
@@ -50,6 +50,7 @@ function limitText({ old, new: now }) {
   const [was, is] = [old, now].map((limit) => {
     if (!limit) return "";
     const parts = [limitRule(limit, names.unit(limit.devices, limit.type)), limit.hysteresis !== null && t`hysteresis ${limit.hysteresis}`, old && now && before !== after && scopeText(limit)];
+    parts.push(Boolean(limit.instead_of) && t("an exception to a shared limit"), Boolean(limit.advice) && t`What to do: ${isolated(limit.advice ?? "")}`);
     return parts.filter(Boolean).join(" · ");
   });
   return difference(t`Limit of ${after ?? before}`, was, is);
@@ -94,10 +95,11 @@ export function changeText({ moved, edits, edits_total: total }, linesMax) {
 export async function lossText({ device_id, device_name, type, what, limit = "", receiver, hours = [] }) {
   const series = t`${isolated(names.metric(device_id, type))} of ${isolated(device_name ?? device_id)}`;
   if (what === "no_silence") return t`From now on, ${series} can stop for days without an alarm.`;
+  const during = hours.length === 0 || hours[0] === ALL_HOURS ? "" : ` (${hours.join(", ")})`;
   if (what !== "nobody") {
     const known = (await limitsOf(device_id).catch(() => [])).find(({ id }) => id === limit);
-    return t`${series} loses the limit “${known ? limitRule(heldFor(known, type), names.unit(device_id, type)) : isolated(limit)}”.`;
+    const rule = known ? limitRule(heldFor(known, type), names.unit(device_id, type), device_id) : isolated(limit);
+    return during ? t`${series} loses the limit “${rule}” in some hours${during}.` : t`${series} loses the limit “${rule}”.`;
   }
-  const during = hours.length === 0 || hours[0] === ALL_HOURS ? "" : ` (${hours.join(", ")})`;
   return receiver ? t`${isolated(receiver)} no longer hears of ${series}${during}.` : t`Nobody hears of ${series} any more${during}.`;
 }

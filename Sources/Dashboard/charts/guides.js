@@ -11,9 +11,9 @@ const BAND_PIXELS_MIN = 3;
 const LABEL_PADDING = 4;
 const NOTE_LETTERS_MAX = 30;
 
-/** @param {Bounds[]} limits @returns {{value: number, side: string}[]} */
+/** @param {Bounds[]} limits @returns {{value: number, side: string, canRest?: boolean}[]} */
 export function boundsOf(limits) {
-  return limits.flatMap(({ low, high }) => [...(high === null ? [] : [{ value: high, side: "above" }]), ...(low === null ? [] : [{ value: low, side: "below" }])]);
+  return limits.flatMap(({ low, high, canRest }) => [...(high === null ? [] : [{ value: high, side: "above", canRest }]), ...(low === null ? [] : [{ value: low, side: "below", canRest }])]);
 }
 
 /** @param {() => ChartView} view @returns {import("chart.js").Plugin<"line">} */
@@ -94,7 +94,7 @@ function drawNotes({ ctx, chartArea, scales: { x } }, { notes = [] }) {
 }
 
 /**
- * A limit beyond the axis gets no line, only a label with an arrow.
+ * A limit beyond the axis gets no line, only a label with an arrow. One that does not always apply gets a dotted line.
  * @param {import("chart.js").Chart} chart
  * @param {ChartView} view
  */
@@ -106,18 +106,18 @@ function drawLimits({ ctx, chartArea, scales: { y } }, { limits, unit }) {
   ctx.textAlign = "left";
   ctx.strokeStyle = alarm;
   ctx.lineWidth = 1;
-  ctx.setLineDash([6, 4]);
   const bounds = boundsOf(limits).sort((one, other) => other.value - one.value);
-  ctx.beginPath();
-  for (const { value } of bounds) {
+  for (const { value, canRest } of bounds) {
     if (value < y.min || value > y.max) continue;
+    ctx.setLineDash(canRest ? [2, 4] : [6, 4]);
+    ctx.beginPath();
     ctx.moveTo(chartArea.left, pixel(y, value) + 0.5);
     ctx.lineTo(chartArea.right, pixel(y, value) + 0.5);
+    ctx.stroke();
   }
-  ctx.stroke();
   let last = { right: 0, level: -Infinity };
-  for (const { value, side } of bounds) {
-    const text = t`${value > y.max ? "↑ " : value < y.min ? "↓ " : ""}warn ${t(side)} ${withUnit(value, unit)}`;
+  for (const { value, side, canRest } of bounds) {
+    const text = t`${value > y.max ? "↑ " : value < y.min ? "↓ " : ""}warn ${t(side)} ${withUnit(value, unit)}` + (canRest ? t(", only at times") : "");
     const level = pixel(y, value);
     const left = (level - last.level < rem ? last.right : chartArea.left) + rem;
     const width = ctx.measureText(text).width + 2 * LABEL_PADDING;

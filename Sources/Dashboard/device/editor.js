@@ -31,6 +31,7 @@ export function suggestions(control, values) {
  */
 export function mistake(control, message) {
   control.setAttribute("aria-invalid", "true");
+  control.closest("details")?.setAttribute("open", "");
   control.focus();
   return new Error(message);
 }

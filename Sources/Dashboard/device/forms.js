@@ -2,6 +2,7 @@
 
 import { named, request } from "../live/api.js";
 import { names } from "../live/names.js";
+import { kindSuggestions } from "../naming/kinds.js";
 import { element } from "../parts/dom.js";
 import { exact, isolated, parseNumber } from "../parts/format.js";
 import { confirmed, tell } from "../parts/notice.js";
@@ -39,10 +40,11 @@ function labelsPatch(before, rows) {
   return Object.fromEntries(changed.map((key) => [key, after.get(key) ?? null]));
 }
 
-/** @param {string} id */
-export function deviceForm(id) {
+/** @param {string} id @param {(kind: string) => unknown} gotKind called after saving, if the kind has changed */
+export function deviceForm(id, gotKind) {
   const name = input("name", names.device(id) === id ? "" : names.device(id), { placeholder: id });
   const place = input("place", names.place(id));
+  const kind = input("kind", names.kind(id), { size: "14", autocapitalize: "off", placeholder: t`such as ${t("freezer")}` });
   const labels = new Map(Object.entries(names.labels(id)));
   /** @type {HTMLInputElement[][]} */
   const rows = [];
@@ -59,8 +61,11 @@ export function deviceForm(id) {
   const dating = datingFields();
   return {
     title: t("Name, place and labels"),
-    fields: [field(t("Name"), name), field(t("Place"), place), suggestions(place, names.places()), ...[...labels].map(labelRow), more, hint, dating.element],
-    save: () => names.setDevice(id, { ...patchOf([name, place]), labels: labelsPatch(labels, rows) }, dating.read()),
+    fields: [field(t("Name"), name), field(t("Place"), place), suggestions(place, names.places()), field(t("Kind"), kind), suggestions(kind, kindSuggestions()), ...[...labels].map(labelRow), more, hint, dating.element],
+    async save() {
+      await names.setDevice(id, { ...patchOf([name, place, kind]), labels: labelsPatch(labels, rows) }, dating.read());
+      if (kind.value !== kind.defaultValue) gotKind(kind.value.trim());
+    },
   };
 }
 

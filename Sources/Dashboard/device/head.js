@@ -2,6 +2,7 @@
 
 import { names } from "../live/names.js";
 import { may } from "../live/session.js";
+import { StarterOffers } from "../naming/kinds.js";
 import { deviceAddress } from "../parts/address.js";
 import { element, mark, say } from "../parts/dom.js";
 import { duration, isolated, when } from "../parts/format.js";
@@ -32,7 +33,9 @@ export class DeviceHead {
   /** @param {DeviceContext} context @param {Set<string>} types @param {() => unknown} askStored */
   constructor(context, types, askStored) {
     this.#context = context;
-    const rename = button("name-device", t("Name, place"), () => this.#editor.open(deviceForm(context.id)));
+    const offers = new StarterOffers(context.site, () => context.limits.refresh());
+    const gotKind = (/** @type {string} */ kind) => Promise.all([offers.offer([kind]), context.limits.refresh()]);
+    const rename = button("name-device", t("Name, place"), () => this.#editor.open(deviceForm(context.id, gotKind)));
     const relearn = button("relearn", t("Relearn"), () => this.#editor.open(relearnForm(context.id, [...types].sort())));
     const remove = may("admin") ? button("delete-device", t("Delete"), () => this.#editor.open(deleteForm(context.id))) : null;
     this.#retire.hidden = true;
@@ -42,7 +45,7 @@ export class DeviceHead {
     const replace = button("replace", t("Replace"), () => this.#editor.open(replaceForm(context.id, context.site, [...types].sort(), this.#planned, askStored)));
     this.#types = types;
     this.#acts = element("div.device-acts", {}, rename, note, work, derive, replace, relearn, this.#retire, remove);
-    this.element = element("header.device-head", {}, this.#name, this.#state, this.#acts, this.#about, this.#replacement, this.#editor.element);
+    this.element = element("header.device-head", {}, this.#name, this.#state, this.#acts, this.#about, this.#replacement, this.#editor.element, offers.element);
   }
 
   showNames() {
@@ -52,6 +55,7 @@ export class DeviceHead {
     this.#acts.hidden = !may("operate");
     this.#about.replaceChildren(
       ...(place ? [element("a", { href: `#/?${new URLSearchParams({ place })}`, dir: "auto", text: place })] : []),
+      ...(names.kind(id) ? [element("bdi.device-label", { text: names.kind(id), title: t("Kind") })] : []),
       ...(names.device(id) === id ? [] : [element("bdi", { text: id })]),
       ...Object.entries(names.labels(id)).map(([key, value]) => element("span.device-label", {}, element("bdi", { text: key }), ": ", element("bdi", { text: value }))),
       ...(names.predecessor(id) ? [element("a", { href: deviceAddress(names.predecessor(id)), text: t`replaces ${isolated(names.predecessor(id))}` })] : []),

@@ -2,14 +2,13 @@
 
 import { boundsOf } from "../charts/guides.js";
 import { names } from "../live/names.js";
-import { counted, exact, isolated } from "../parts/format.js";
+import { exact, isolated, parseNumber } from "../parts/format.js";
 import { t } from "../words/language.js";
+import { lengthText, timesTexts } from "./clause-words.js";
 import * as requests from "./requests.js";
 
 /** A limit's id has at most 64 characters, and ends with a random part. */
 const ID_STEM_MAX = 48;
-/** @type {Record<string, string>} */
-const TIME_UNITS = { s: "second", m: "minute", h: "hour", d: "day" };
 
 /** In a pattern, `\*` is a star and `\\` a backslash. */
 const ESCAPES = /\\([\\*])/g;
@@ -26,13 +25,24 @@ const escaped = (name) => name.replace(/[\\*]/g, "\\$&");
 export const ownType = (type) => (type.includes("*") ? escaped(type) : type);
 
 /** @param {string} delay such as `10m` */
-export const delayText = (delay) => (delay === "0s" ? t("at once") : t`after ${counted(Number.parseInt(delay), TIME_UNITS[delay.slice(-1)])}`);
+export const delayText = (delay) => (delay === "0s" ? t("at once") : t`after ${lengthText(delay)}`);
 
-/** @param {ValueLimit} limit @param {string} unit */
-export function limitRule(limit, unit) {
+/**
+ * @param {HTMLInputElement} control
+ * @param {string} unit may follow the number
+ * @returns {number | null} null if the field is empty or not a number
+ */
+export function boundIn(control, unit) {
+  const text = control.value.trim();
+  const value = parseNumber(/^\D/.test(unit) && text.endsWith(unit) ? text.slice(0, -unit.length) : text);
+  return Number.isNaN(value) ? null : value;
+}
+
+/** @param {ValueLimit} limit @param {string} unit @param {string} device one that it covers */
+export function limitRule(limit, unit, device = limit.devices) {
   const bounds = boundsOf([limit]).map(({ side, value }) => `${t(side)} ${exact(value)} ${isolated(unit)}`.trim());
   const states = (limit.is ?? []).map((state) => t`on ${isolated(state)}`);
-  return t`Warn ${[...bounds, ...states].join(t(" or "))} ${delayText(limit.for)} · ${t(limit.priority)} priority`;
+  return [t`Warn ${[...bounds, ...states].join(t(" or "))} ${delayText(limit.for)} · ${t(limit.priority)} priority`, ...timesTexts(limit, device)].join(" · ");
 }
 
 /**
@@ -52,28 +62,34 @@ export function heldFor(limit, type) {
   return { ...limit, low, high };
 }
 
-/** @param {string} devices a pattern with a wildcard */
-const groupText = (devices) => (devices === "*" ? t("all devices") : t`all ${isolated(devices)}`);
+/** @param {{devices: string, kind?: string}} limit one whose pattern has a wildcard */
+export function groupText({ devices, kind }) {
+  if (!kind) return devices === "*" ? t("all devices") : t`all ${isolated(devices)}`;
+  return t`all “${isolated(kind)}” devices` + (devices === "*" ? "" : ` (${isolated(devices)})`);
+}
 
 /**
  * Describes a limit on the panel of the metric `type`, with what else it applies to.
  * @param {ValueLimit} limit
  * @param {string} unit
  * @param {string} type
+ * @param {string} device
  */
-export function limitText(limit, unit, type) {
-  const { devices, place } = limit;
-  const others = [limit.type !== ownType(type) && t`every ${isolated(limit.type)}`, hasWildcard(devices) && groupText(devices), place && t`in ${isolated(place)}`];
-  return [limitRule(limit, unit), ...others].filter(Boolean).join(" · ");
+export function limitText(limit, unit, type, device) {
+  const { devices, place, kind } = limit;
+  const group = hasWildcard(devices) ? groupText(limit) : kind && t`as long as its kind is “${isolated(kind)}”`;
+  const others = [limit.type !== ownType(type) && t`every ${isolated(limit.type)}`, group, place && t`in ${isolated(place)}`, limit.instead_of && t("an exception to a shared limit")];
+  return [limitRule(limit, unit, device), ...others].filter(Boolean).join(" · ");
 }
 
 /**
  * Says what a limit applies to: "temperature of all tank-* in Cellar".
  * @param {ValueLimit} limit
  */
-export function scopeText({ type, devices, place }) {
+export function scopeText({ type, devices, place, kind }) {
   const id = devices.replace(ESCAPES, "$1");
-  const subject = hasWildcard(devices) ? t`${isolated(type)} of ${groupText(devices)}` : t`${isolated(names.metric(id, type))} of ${isolated(names.device(id))}`;
+  const own = isolated(names.device(id)) + (kind ? ` (${isolated(kind)})` : "");
+  const subject = hasWildcard(devices) ? t`${isolated(type)} of ${groupText({ devices, kind })}` : t`${isolated(names.metric(id, type))} of ${own}`;
   return place ? t`${subject} in ${isolated(place)}` : subject;
 }
 
@@ -145,6 +161,8 @@ export class Limits {
   async remove(id) {
     await requests.deleteLimit(id);
     this.#take(this.#list.filter((one) => one.id !== id));
+    // The end of an exception brings back the limit that it has displaced.
+    await this.refresh();
   }
 
   /** @param {ValueLimit[]} list */

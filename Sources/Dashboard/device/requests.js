@@ -1,10 +1,14 @@
 // The requests that the first page never makes: of one device, and of limits. Times are in milliseconds.
 
+import { renewAdvice } from "../live/advice.js";
 import { json, list, named, query, request, time } from "../live/api.js";
 import { isAlarm, isObject } from "../live/shapes.js";
 import { t } from "../words/language.js";
 
 const EXPORT_MILLISECONDS = 120000;
+const TRIAL_MILLISECONDS = 30000;
+/** What the node says about a limit, besides the limit itself. */
+const REMARKS = ["id", "metrics", "converted", "covers", "warning"];
 
 /** @param {string} device @param {string} type @param {number} from @param {number} to */
 const series = (device, type, from, to) => ({ device_id: device, type, from: time(from), to: time(to) });
@@ -26,12 +30,16 @@ export async function limitsOf(device) {
  * @param {string} [device]
  * @returns {Promise<{devices: number, of: number} | null>} null if the node does not say
  */
-export const coverage = ({ type, devices, place, is }, device) => json(`/coverage${query({ type, devices, place: place ?? "", is: is?.[0], device_id: device })}`).catch(() => null);
+export const coverage = ({ type, devices, place, kind, is }, device) => json(`/coverage${query({ type, devices, place: place ?? "", kind, is: is?.[0], device_id: device })}`).catch(() => null);
+/**
+ * A request replaces the whole limit, so it carries every member, also those that no form shows.
+ * @param {ValueLimit} limit
+ */
+const bodyOf = (limit) => Object.fromEntries(Object.entries(limit).filter(([name, value]) => value !== null && value !== "" && !REMARKS.includes(name)));
 /** @param {ValueLimit} limit @returns {Promise<ValueLimit>} */
-export function putLimit({ id, type, devices, place, low, high, is, hysteresis, priority, for: delay }) {
-  const body = { type, devices, place: place ?? undefined, low: low ?? undefined, high: high ?? undefined, is, hysteresis: hysteresis ?? undefined, for: delay, priority };
-  return json(`/limits/${id}`, { method: "PUT", body });
-}
+export const putLimit = (limit) => json(`/limits/${limit.id}`, { method: "PUT", body: bodyOf(limit) }).finally(renewAdvice);
+/** @param {ValueLimit} limit @returns {Promise<LimitTrialAnswer>} */
+export const tryLimit = (limit) => json(`/coverage${query({ id: limit.id })}`, { method: "POST", body: bodyOf(limit), timeout: TRIAL_MILLISECONDS });
 /** @param {string} id */
 export async function deleteLimit(id) {
   await request(`/limits/${id}`, { method: "DELETE" }).catch((error) => {

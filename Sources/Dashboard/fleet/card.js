@@ -9,7 +9,7 @@ import { clone, find, mark, say } from "../parts/dom.js";
 import { explainRow } from "../parts/explain.js";
 import { counted, isStateCode, span, timeOfDay } from "../parts/format.js";
 import { t } from "../words/language.js";
-import { conditionOf, metricsOf, stampOf } from "./condition.js";
+import { conditionOf, metricsOf, showPick, stampOf } from "./condition.js";
 
 const METRICS_MAX = 4;
 
@@ -19,6 +19,7 @@ export class Card {
   isVisible = false;
   #link = find(this.element, "a.device-link");
   #more = find(this.element, "a.card-more");
+  #pick = find(this.element, "input.pick");
   #heard = find(this.element, ".heard");
   /** @type {Map<string, Row>} */
   #rows = new Map();
@@ -41,10 +42,12 @@ export class Card {
   /**
    * @param {number} now
    * @param {string} chosen the metric in the page's filter
+   * @param {Set<string>} selected
    * @returns {boolean} whether the lines are stale; the caller then schedules `draw`
    */
-  show(now, chosen) {
+  show(now, chosen, selected) {
     const { device } = this;
+    showPick(this.#pick, device.id, selected);
     say(this.#heard, now < device.time ? t`measured at ${timeOfDay(device.time)}` : t`measured ${span(now - device.time)} ago`);
     const stamp = stampOf(device, chosen);
     if (stamp === this.#stamp) return false;

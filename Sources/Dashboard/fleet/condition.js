@@ -54,3 +54,14 @@ function wordFor(row, priority) {
 export function stampOf(device, chosen) {
   return [device.revision, names.revision, chosen, ...alarms.ofDevice(device.id).flatMap(withParts).map((alarm) => `${alarm.rev}${alarm.state}`)].join();
 }
+
+/**
+ * Sets the tick box of a card or a row.
+ * @param {HTMLInputElement} box
+ * @param {string} id
+ * @param {Set<string>} selected
+ */
+export function showPick(box, id, selected) {
+  if (box.checked !== selected.has(id)) box.checked = !box.checked;
+  if (box.title !== names.device(id)) box.title = names.device(id);
+}

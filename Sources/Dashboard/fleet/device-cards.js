@@ -25,6 +25,7 @@ export class DeviceCards {
   /** @type {WeakMap<PlaceGroup, HTMLElement>} */
   #places = new WeakMap();
   #choice;
+  #selected;
   #max = STEP;
   #sight;
   #now = 0;
@@ -32,8 +33,9 @@ export class DeviceCards {
   #stale = new Set();
   #frame = 0;
 
-  /** @param {HTMLElement} area @param {Site} site @param {PlantChoice} choice */
-  constructor(area, site, choice) {
+  /** @param {HTMLElement} area @param {Site} site @param {PlantChoice} choice @param {Set<string>} selected */
+  constructor(area, site, choice, selected) {
+    this.#selected = selected;
     this.#choice = choice;
     this.#area = area;
     this.#history = site.history;
@@ -108,7 +110,7 @@ export class DeviceCards {
   /** @param {number} now */
   refresh(now) {
     this.#now = now;
-    for (const card of this.#cards.values()) if (card.show(now, this.#choice.type)) this.#stale.add(card);
+    for (const card of this.#cards.values()) if (card.show(now, this.#choice.type, this.#selected)) this.#stale.add(card);
     if (this.#stale.size > 0 && !this.#frame) this.#frame = requestAnimationFrame(() => this.#draw());
   }
 

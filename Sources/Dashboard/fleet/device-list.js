@@ -7,7 +7,7 @@ import { childrenOf, clone, element, find, firstChild, lastChild, mark, say } fr
 import { count, number, span } from "../parts/format.js";
 import { VirtualList } from "../parts/virtual-list.js";
 import { t } from "../words/language.js";
-import { conditionOf, metricsOf, stampOf } from "./condition.js";
+import { conditionOf, metricsOf, showPick, stampOf } from "./condition.js";
 import { addressOf, summaryOf } from "./grouping.js";
 
 const CHIPS_MAX = 3;
@@ -18,8 +18,8 @@ export class DeviceList {
   #rows;
   #now;
 
-  /** @param {HTMLElement} area @param {Site} site @param {PlantChoice} choice */
-  constructor(area, site, choice) {
+  /** @param {HTMLElement} area @param {Site} site @param {PlantChoice} choice @param {Set<string>} selected */
+  constructor(area, site, choice, selected) {
     this.#area = area;
     this.#now = site.feed.now;
     const list = element("div.rows", { role: "rowgroup" });
@@ -27,7 +27,7 @@ export class DeviceList {
     const head = element("div.rows-head", { role: "row", "aria-rowindex": "1" }, ...heads);
     const table = element("div.table", { role: "table", "aria-label": t("Devices") }, element("div", { role: "rowgroup" }, head), list);
     area.replaceChildren(table);
-    this.#rows = new VirtualList(list, () => new DeviceRow(), (row, item) => ("devices" in item ? row.showPlace(item) : row.show(item, this.#now, choice.type)));
+    this.#rows = new VirtualList(list, () => new DeviceRow(), (row, item) => ("devices" in item ? row.showPlace(item) : row.show(item, this.#now, choice.type, selected)));
   }
 
   /** @param {PlaceGroup[]} groups */
@@ -58,6 +58,7 @@ class DeviceRow {
   /** @type {Device | null} */
   #device = null;
   #stamp = "";
+  #pick = find(this.element, "input.pick");
   #chips = find(this.element, ".chips");
   #age = find(this.element, ".row-age");
   #state = find(this.element, ".row-state");
@@ -80,8 +81,9 @@ class DeviceRow {
     this.link.href = addressOf(group);
   }
 
-  /** @param {Device} device @param {number} now @param {string} chosen */
-  show(device, now, chosen) {
+  /** @param {Device} device @param {number} now @param {string} chosen @param {Set<string>} selected */
+  show(device, now, chosen, selected) {
+    showPick(this.#pick, device.id, selected);
     say(this.#age, span(Math.max(0, now - device.time)));
     const stamp = stampOf(device, chosen);
     if (device === this.#device && stamp === this.#stamp) return;

@@ -1,9 +1,11 @@
 // The devices on the first page: counts that double as filters, then cards or a list.
 
 import { names } from "../live/names.js";
-import { childrenOf, element, firstChild, lastChild, say } from "../parts/dom.js";
+import { may } from "../live/session.js";
+import { childrenOf, element, firstChild, lastChild, mark, say } from "../parts/dom.js";
 import { count } from "../parts/format.js";
 import { isAimedAt } from "../parts/hand.js";
+import { tell } from "../parts/notice.js";
 import { offer } from "../parts/options.js";
 import { t } from "../words/language.js";
 import { DeviceCards } from "./device-cards.js";
@@ -34,6 +36,10 @@ export class DeviceSection {
   #orderedAt = -Infinity;
   #countedAt = -Infinity;
   #namesRevision = names.revision;
+  /** @type {Set<string>} */
+  #selected = new Set();
+  /** @type {import("./selection.js").Selection | null} Loaded at its first use. */
+  #selection = null;
 
   /** @param {Site} site @param {PlantChoice} choice @param {(change: Partial<PlantChoice>) => void} choose */
   constructor(site, choice, choose) {
@@ -51,11 +57,12 @@ export class DeviceSection {
       counts: element("div.segments.counts", { role: "group", "aria-label": t("Show devices in this state") }, ...counts),
       type: element("select.select", { "aria-label": t("Show devices with this metric"), on: { change: (event) => choose({ type: event.currentTarget.value }) } }, element("option", { value: "", text: t("All metrics") })),
       layout: element("div.segments", { role: "group", "aria-label": t("Show devices as") }, ...layouts),
-      fleet: element("div.fleet-area", { id: "fleet", tabindex: "-1" }),
+      select: element("button.button", { type: "button", hidden: true, text: t("Select"), title: t("Kind and place of many devices"), "aria-pressed": "false", data: { act: "select" }, on: { click: () => this.#toggleSelecting() } }),
+      fleet: element("div.fleet-area", { id: "fleet", tabindex: "-1", on: { click: (event) => this.#pick(event) } }),
       empty: element("div.empty", { hidden: true }, element("p.empty-title"), element("p.empty-detail")),
     };
     this.#part = part;
-    const head = element("header.tools", {}, element("h2", { text: t("Devices") }), part.counts, part.type, part.layout);
+    const head = element("header.tools", {}, element("h2", { text: t("Devices") }), part.counts, part.type, part.layout, part.select);
     this.element = element("section.devices", { "aria-label": t("Devices") }, head, part.fleet, part.empty);
   }
 
@@ -79,12 +86,45 @@ export class DeviceSection {
     this.#view?.refresh(this.#site.feed.now);
   }
 
+  async #toggleSelecting() {
+    try {
+      const { Selection } = await import("./selection.js");
+      this.#selection ??= new Selection(this.#site, this.#selected, () => this.#showSelected());
+    } catch (error) {
+      return tell(t`Not shown: ${error.message}`, "bad");
+    }
+    if (!this.#selection.element.isConnected) this.#part.fleet.before(this.#selection.element);
+    this.show(true);
+    if (this.#selection.isOpen) this.#selection.close();
+    else this.#selection.open();
+  }
+
+  #showSelected() {
+    const isOpen = this.#selection?.isOpen === true;
+    mark(this.element, "selecting", isOpen);
+    this.#part.select.setAttribute("aria-pressed", String(isOpen));
+    this.#view?.refresh(this.#site.feed.now);
+  }
+
+  /**
+   * While devices are being selected, a click on one ticks it and does not open it.
+   * @param {Event} event
+   */
+  #pick(event) {
+    const id = event.target instanceof Element && event.target.closest("[data-device]")?.getAttribute("data-device");
+    if (!id || !this.#selection?.isOpen) return;
+    if (!(event.target instanceof HTMLInputElement)) event.preventDefault();
+    this.#selection.toggle(id);
+  }
+
   /** @param {Device[]} chosen @param {number} now */
   #order(chosen, now) {
     this.#orderedAt = now;
     const { size } = this.#site.fleet;
     this.#viewFor(size).groups = this.#grouping.group(chosen, now);
-    const { empty } = this.#part;
+    if (this.#selection) this.#selection.shown = chosen;
+    const { empty, select } = this.#part;
+    select.hidden = size < 2 || !may("operate");
     empty.hidden = chosen.length > 0;
     say(firstChild(empty), size > 0 ? t("No device matches") : t("No device has reported yet"));
     say(lastChild(empty), size > 0 ? t("Change the search or the filters.") : t`Point devices at ${location.origin}/data: each one shows up here with its first reading.`);
@@ -111,7 +151,7 @@ export class DeviceSection {
     this.#view?.dispose();
     this.#viewKind = kind;
     for (const segment of childrenOf(this.#part.layout)) segment.setAttribute("aria-pressed", String(segment.dataset.layout === kind));
-    return (this.#view = new (kind === "cards" ? DeviceCards : DeviceList)(this.#part.fleet, this.#site, this.#choice));
+    return (this.#view = new (kind === "cards" ? DeviceCards : DeviceList)(this.#part.fleet, this.#site, this.#choice, this.#selected));
   }
 
   dispose() {

@@ -1,4 +1,4 @@
-// The names, places, labels and units that users gave to devices and metrics, shared by all pages.
+// The names, places, kinds, labels and units that users gave to devices and metrics, shared by all pages.
 
 import { isStateCode, isolated, withUnit } from "../parts/format.js";
 import { folded, wordsOf } from "../parts/search.js";
@@ -17,6 +17,12 @@ const HEIRS_MAX = 32;
 
 /** @param {unknown} value */
 const text = (value) => (typeof value === "string" ? value : "");
+
+/**
+ * As on the node, letter case and the blanks between words do not count.
+ * @param {string} kind
+ */
+export const kindKey = (kind) => kind.trim().replace(/\s+/g, " ").toLowerCase();
 
 /** @param {string} place */
 const levelsOf = (place) => place.split("/").map((level) => level.trim().replace(/\s+/g, " ")).filter(Boolean);
@@ -38,12 +44,12 @@ function unified(place, spellings) {
 
 /** @param {NamedDevice} device @param {Map<string, string>} spellings */
 function entryOf(device, spellings) {
-  const [name, place] = [text(device.name), unified(text(device.place), spellings)];
+  const [name, kind, place] = [text(device.name), text(device.kind), unified(text(device.place), spellings)];
   const labels = isObject(device.labels) ? device.labels : {};
   const metrics = Array.isArray(device.metrics) ? device.metrics.filter(isObject) : [];
-  const searched = [device.device_id, name, place, ...Object.entries(labels).map((label) => label.join("="))];
+  const searched = [device.device_id, name, place, kind, ...Object.entries(labels).map((label) => label.join("="))];
   for (const metric of metrics) searched.push(metric.type, text(metric.name));
-  return { name, place, labels, metrics, replaces: text(device.replaces), replacedBy: text(device.replaced_by), searched: folded(searched.join("\n")) };
+  return { name, place, kind, labels, metrics, replaces: text(device.replaces), replacedBy: text(device.replaced_by), searched: folded(searched.join("\n")) };
 }
 
 export class Names {
@@ -69,6 +75,17 @@ export class Names {
   /** @param {string} id */
   place(id) {
     return this.#devices.get(id)?.place ?? "";
+  }
+
+  /** @param {string} id */
+  kind(id) {
+    return this.#devices.get(id)?.kind ?? "";
+  }
+
+  /** The kinds in use, each in one spelling. */
+  kinds() {
+    const spellings = new Set([...this.#devices.values()].map(({ kind }) => kind));
+    return [...new Map([...spellings].filter(Boolean).map((kind) => [kindKey(kind), kind])).values()].sort();
   }
 
   /** @param {string} id @returns {Record<string, string>} */
@@ -158,7 +175,7 @@ export class Names {
   }
 
   /**
-   * Whether every word occurs in the device's id, name, place, labels or metrics.
+   * Whether every word occurs in the device's id, name, place, kind, labels or metrics.
    * @param {string} id
    * @param {string} query
    * @param {Iterable<string>} types the device's metrics, since this list knows only the named ones

@@ -1,6 +1,6 @@
 // Tells the browser's other tabs that the user changed something, so that they need not wait for their next poll.
 
-/** @typedef {"alarms" | "journal" | "names" | "session"} Topic */
+/** @typedef {"alarms" | "journal" | "limits" | "names" | "session"} Topic */
 
 const channel = new BroadcastChannel("starling.news");
 

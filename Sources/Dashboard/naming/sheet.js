@@ -1,13 +1,14 @@
 // Names from a spreadsheet: downloads the sheet, has the node check a filled one, and applies it after a preview.
 
 import * as api from "../live/api.js";
-import { names } from "../live/names.js";
+import { kindKey, names } from "../live/names.js";
 import { may } from "../live/session.js";
 import { element } from "../parts/dom.js";
 import { download } from "../parts/download.js";
 import { count, counted, isolated } from "../parts/format.js";
 import { tell } from "../parts/notice.js";
 import { t } from "../words/language.js";
+import { StarterOffers } from "./kinds.js";
 import { namesTable } from "./table.js";
 
 /** The largest body that a node accepts. */
@@ -22,14 +23,17 @@ export class Sheet {
   #result = element("div.sheet-result", { role: "group", "aria-label": t("The uploaded file"), tabindex: "-1", hidden: true });
   /** Numbers the files, so that a slow check cannot replace that of a later one. */
   #turn = 0;
+  #offers;
 
-  constructor() {
+  /** @param {Site} site */
+  constructor(site) {
+    this.#offers = new StarterOffers(site);
     const save = element("button.button", { type: "button", text: t("Download the sheet"), on: { click: downloadSheet } });
     const help = may("operate")
-      ? t("The sheet has a row for every metric. Fill in names, places and units in a spreadsheet, save it as CSV and upload it. An empty cell changes nothing, and “-” removes a value. “Hall 1/Line 2” is a place inside Hall 1. To change one device, open it below.")
+      ? t("The sheet has a row for every metric. Fill in names, places, kinds and units in a spreadsheet, save it as CSV and upload it. An empty cell changes nothing, and “-” removes a value. “Hall 1/Line 2” is a place inside Hall 1. To change one device, open it below.")
       : t("The sheet has a row for every metric. To change names, sign in with a key that has the operate scope.");
     const buttons = element("div.buttons", {}, save, may("operate") ? this.#choose : null, this.#file);
-    this.element = element("section.panel.sheet", { "aria-label": t("Many devices at once") }, element("div.sheet-help", {}, element("h2", { text: t("Many devices at once") }), element("p.quiet", { text: help })), buttons, this.#result);
+    this.element = element("section.panel.sheet", { "aria-label": t("Many devices at once") }, element("div.sheet-help", {}, element("h2", { text: t("Many devices at once") }), element("p.quiet", { text: help })), buttons, this.#result, this.#offers.element);
   }
 
   /** @param {string} state @param {string} title @param {Child[]} details */
@@ -88,6 +92,7 @@ export class Sheet {
   /** @param {string} name @param {ArrayBuffer} bytes */
   async #apply(name, bytes) {
     this.#show("busy", t`Saving ${name}…`);
+    const known = new Set(names.kinds().map(kindKey));
     try {
       this.#show("done", t`Saved the names of ${extent(await post(bytes, false))}.`);
     } catch (error) {
@@ -95,6 +100,7 @@ export class Sheet {
       this.#show("bad", error.status < 500 ? t`${name} was not saved.` : t`${name} may not have been saved.`, reasons(error), element("div.buttons", {}, again));
     }
     await names.refresh();
+    await this.#offers.offer(names.kinds().filter((kind) => !known.has(kindKey(kind))));
   }
 }
 

@@ -1,5 +1,6 @@
 // The panel of one metric: its name, current value, chart and limits.
 
+import { canRest } from "../device/clause-words.js";
 import { Editor, button } from "../device/editor.js";
 import { isTogether } from "../device/events.js";
 import { exportReadings } from "../device/export.js";
@@ -66,7 +67,7 @@ export class MetricPanel {
     const [name, unit, own] = [names.metric(id, this.#type), names.unit(id, this.#type), limits.of(this.#type)];
     const role = ROLE_NOTES[names.role(id, this.#type)];
     const formula = names.formula(id, this.#type);
-    const settings = JSON.stringify([name, unit, role, formula, names.states(id, this.#type), own, isChosen, may("operate")]);
+    const settings = JSON.stringify([name, unit, role, formula, names.states(id, this.#type), own, own.map((limit) => limit.while && limitText(limit, unit, this.#type, id)), isChosen, may("operate")]);
     const valid = JSON.stringify(names.valid(id, this.#type));
     // The node marks errors by the valid range, so a new one changes the chart's data.
     if (this.#valid && valid !== this.#valid) this.chart.load();
@@ -82,9 +83,10 @@ export class MetricPanel {
     for (const control of [part.limit, part.rename, part.note, part.strike, part.compare, part.save]) control.setAttribute("aria-label", `${control.textContent}: ${name}`);
     part.limit.hidden = part.rename.hidden = part.note.hidden = part.strike.hidden = !may("operate");
     const keys = own.map((limit) => {
-      const text = limitText(heldFor(limit, this.#type), unit, this.#type);
-      if (!may("operate")) return element("span.limit-key", { text });
-      return element("button.limit-key", { type: "button", text, title: t("Change or remove this limit"), on: { click: () => this.editLimit(limit) } });
+      const text = limitText(heldFor(limit, this.#type), unit, this.#type, id);
+      const data = { rests: String(canRest(limit)) };
+      if (!may("operate")) return element("span.limit-key", { text, data });
+      return element("button.limit-key", { type: "button", text, data, title: t("Change or remove this limit"), on: { click: () => this.editLimit(limit) } });
     });
     const bound = own.length === 0 && may("operate") ? proposedBound(this.#type, unit) : null;
     if (bound) {
@@ -133,6 +135,7 @@ export class MetricPanel {
   /** @returns {Bounds[]} the limits, one of them perhaps as it stands in its form */
   #bounds() {
     const draft = this.#draft;
-    return [...this.#context.limits.of(this.#type).filter((limit) => limit.id !== draft?.id).map((limit) => heldFor(limit, this.#type)), ...(draft ? [draft.bounds] : [])];
+    const others = this.#context.limits.of(this.#type).filter((limit) => limit.id !== draft?.id);
+    return [...others.map((limit) => ({ ...heldFor(limit, this.#type), canRest: canRest(limit) })), ...(draft ? [draft.bounds] : [])];
   }
 }

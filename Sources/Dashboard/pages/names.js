@@ -47,7 +47,7 @@ export class NamesPage {
       this.#places.element,
       element("label.check", {}, element("input", { type: "checkbox", checked: this.#filter.unnamed, on: { change: (event) => this.#set({ unnamed: event.currentTarget.checked }) } }), t(" Without a name")),
     );
-    this.element = element("div.names-page", {}, element("header.page-head", {}, element("h1", { text: t("Names") }), this.#part.said), new Sheet().element, this.#placeEditor.element, this.#peers.element, tools, this.#part.list, this.#part.more);
+    this.element = element("div.names-page", {}, element("header.page-head", {}, element("h1", { text: t("Names") }), this.#part.said), new Sheet(site).element, this.#placeEditor.element, this.#peers.element, tools, this.#part.list, this.#part.more);
     this.#stop = names.onChange(() => this.show());
   }
 
@@ -106,5 +106,5 @@ const isNamed = ({ id }) => names.device(id) !== id;
 function described(device) {
   const { id } = device;
   const metrics = [...device.metrics.keys()].map((type) => ({ type, name: names.metric(id, type), unit: names.unit(id, type) }));
-  return { device_id: id, name: isNamed(device) ? names.device(id) : "", place: names.place(id), labels: names.labels(id), metrics };
+  return { device_id: id, name: isNamed(device) ? names.device(id) : "", place: names.place(id), kind: names.kind(id), labels: names.labels(id), metrics };
 }

@@ -5,7 +5,7 @@ import * as requests from "../device/requests.js";
 import { may } from "../live/session.js";
 import { renew } from "../parts/arrange.js";
 import { element, say } from "../parts/dom.js";
-import { counted } from "../parts/format.js";
+import { counted, isolated } from "../parts/format.js";
 import { isAimedAt } from "../parts/hand.js";
 import { confirmed, tell } from "../parts/notice.js";
 import { t } from "../words/language.js";
@@ -23,15 +23,16 @@ export class LimitsPanel {
       const limits = await requests.limits();
       if (round !== this.#round || (!isAsked && isAimedAt(this.#list))) return;
       limits.sort((one, other) => Number(other.covers === 0) - Number(one.covers === 0));
-      renew(this.#list, limits.map((limit) => this.#item(limit)));
+      const byID = new Map(limits.map((limit) => [limit.id, limit]));
+      renew(this.#list, limits.map((limit) => this.#item(limit, byID.get(limit.instead_of ?? ""))));
       say(this.#said, limits.length === 0 ? t("There is none. “Add limit” on a device's page sets one.") : "");
     } catch (error) {
       say(this.#said, t`Not known: ${error.message}.`);
     }
   }
 
-  /** @param {ValueLimit} limit */
-  #item(limit) {
+  /** @param {ValueLimit} limit @param {ValueLimit} [original] the limit to which it is an exception */
+  #item(limit, original) {
     const { id, covers, warning } = limit;
     const remove = element("button.button.small", { type: "button", text: t("Remove"), "aria-label": t`Remove the limit on ${scopeText(limit)}`, on: { click: () => this.#remove(limit) } });
     const facts = element(
@@ -39,7 +40,9 @@ export class LimitsPanel {
       {},
       element("b", { text: scopeText(limit), title: id }),
       element("span", { text: limitRule(limit, "") }),
+      original ? element("span", { text: t`instead of the limit on ${scopeText(original)}` }) : null,
       covers ? element("span.quiet", { text: t`covers ${counted(covers, "series", "series")}` }) : null,
+      limit.advice ? element("span.setting-more.quiet", { text: t`What to do: ${isolated(limit.advice)}` }) : null,
       covers === 0 ? element("span.setting-more.setting-state", { text: t`Warning: ${warning ?? t("it covers no series")}` }) : null,
     );
     return element("li.setting", { data: { limit: id, tone: covers === 0 ? "medium" : "none" } }, facts, may("operate") ? remove : null);

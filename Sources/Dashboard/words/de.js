@@ -6,6 +6,7 @@ import { devices } from "./de/devices.js";
 import { exploring } from "./de/exploring.js";
 import { findings } from "./de/findings.js";
 import { files } from "./de/import.js";
+import { limits } from "./de/limits.js";
 import { modbus } from "./de/modbus.js";
 import { pages } from "./de/pages.js";
 import { setup } from "./de/setup.js";
@@ -13,4 +14,4 @@ import { system } from "./de/system.js";
 import { terms } from "./de/terms.js";
 
 /** @type {Record<string, string>} */
-export const german = { ...alarms, ...changes, ...devices, ...exploring, ...findings, ...files, ...modbus, ...pages, ...setup, ...system, ...terms };
+export const german = { ...alarms, ...changes, ...devices, ...exploring, ...findings, ...files, ...limits, ...modbus, ...pages, ...setup, ...system, ...terms };

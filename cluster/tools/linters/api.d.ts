@@ -36,7 +36,7 @@ type Session = { signed_in: boolean; scopes?: string[]; open?: boolean; person?:
 type Colleague = { name: string; role: string; places: string[]; state: "active" | "invited" | "expired"; invited_until: string | null; sessions: number };
 type DeviceKey = { name: string; devices: string[]; created: string };
 type ReceiverTest = { ok: boolean; status: number | null; answer: string; error: string | null };
-type DevicePatch = { name?: string | null; place?: string | null; labels?: Record<string, string | null> | null };
+type DevicePatch = { name?: string | null; place?: string | null; kind?: string | null; labels?: Record<string, string | null> | null };
 type MetricPatch = { name?: string | null; unit?: string | null; role?: string; valid?: Partial<UsualRange> | null; formula?: Formula | null; holds_for?: string | null; measures?: string | null };
 type Formula = { operation: string; of: string[]; scale: number; offset: number };
 /** A word and the number that stands for it. */
@@ -46,6 +46,7 @@ interface NamedDevice {
   device_id: string;
   name?: string;
   place?: string;
+  kind?: string;
   labels?: Record<string, string>;
   replaces?: string;
   replaced_by?: string;

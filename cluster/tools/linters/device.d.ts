@@ -8,6 +8,12 @@ interface ValueLimit {
   low: number | null;
   high: number | null;
   is?: string[];
+  kind?: string;
+  /** The id of the limit to which this one is an exception. */
+  instead_of?: string;
+  hours?: string;
+  while?: Circumstance;
+  advice?: string;
   /** Those that it covers, of the device that was asked for. */
   metrics?: string[];
   converted?: { type: string; low: number | null; high: number | null; written_unit?: string; scale: number; offset: number }[];
@@ -19,7 +25,27 @@ interface ValueLimit {
   warning?: string;
 }
 
-type Bounds = { low: number | null; high: number | null };
+/** What another point must show for a limit to apply. Without a device, the point is on the same equipment. */
+type Circumstance = { device_id?: string; type: string; is?: string[]; low?: number; high?: number; after?: string; at_most?: string };
+
+/** How often a limit would have rung. It covers `covers` series, of which the node has tried `tried`. */
+interface LimitTrialAnswer {
+  from: string;
+  to: string;
+  covers: number;
+  tried: number;
+  alarms: number;
+  series: { device_id: string; type: string; alarms: number; seconds_known: number; seconds_resting: number }[];
+}
+
+/** `id` is the kind in English, and `name` in the reader's language. */
+type StarterKind = Bounds & { id: string; name: string; for: string; priority: string; advice: string };
+
+/** Makes the error for a field that is filled in wrongly. */
+type Fault = (control: HTMLElement, message: string) => Error;
+
+/** `canRest` says that there are times at which they do not apply. */
+type Bounds = { low: number | null; high: number | null; canRest?: boolean };
 /** Times are in milliseconds. */
 type UsualSpan = { from: number; to: number; low: number; high: number };
 

@@ -83,7 +83,7 @@ export const files = {
   "Upload a CSV file": "CSV-Datei hochladen",
   "The uploaded file": "Die hochgeladene Datei",
   "Download the sheet": "Tabelle herunterladen",
-  "The sheet has a row for every metric. Fill in names, places and units in a spreadsheet, save it as CSV and upload it. An empty cell changes nothing, and “-” removes a value. “Hall 1/Line 2” is a place inside Hall 1. To change one device, open it below.": "Die Tabelle hat eine Zeile für jede Messgröße. Tragen Sie Namen, Orte und Einheiten ein, speichern Sie sie als CSV und laden Sie sie hoch. Eine leere Zelle ändert nichts, und „-“ entfernt einen Wert. „Halle 1/Linie 2“ ist ein Ort in Halle 1. Ein einzelnes Gerät öffnen Sie unten.",
+  "The sheet has a row for every metric. Fill in names, places, kinds and units in a spreadsheet, save it as CSV and upload it. An empty cell changes nothing, and “-” removes a value. “Hall 1/Line 2” is a place inside Hall 1. To change one device, open it below.": "Die Tabelle hat eine Zeile für jede Messgröße. Tragen Sie Namen, Orte, Arten und Einheiten ein, speichern Sie sie als CSV und laden Sie sie hoch. Eine leere Zelle ändert nichts, und „-“ entfernt einen Wert. „Halle 1/Linie 2“ ist ein Ort in Halle 1. Ein einzelnes Gerät öffnen Sie unten.",
   "The sheet has a row for every metric. To change names, sign in with a key that has the operate scope.": "Die Tabelle hat eine Zeile für jede Messgröße. Um Namen zu ändern, melden Sie sich mit einem Schlüssel an, der das Recht „operate“ hat.",
   "Checking {}…": "{} wird geprüft …",
   "it is larger than {} MiB: split it into several files": "sie ist größer als {} MiB; teilen Sie sie in mehrere Dateien",

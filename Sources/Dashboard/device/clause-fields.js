@@ -1,0 +1,154 @@
+// The folded part of a limit's form: when the limit applies, and what to do about its alarm.
+
+import { names } from "../live/names.js";
+import { element, find, say } from "../parts/dom.js";
+import { exact, isolated } from "../parts/format.js";
+import { t } from "../words/language.js";
+import { canRest, hoursText, lengthText, writtenHours } from "./clause-words.js";
+import { VERBATIM, field, input, select, suggestions } from "./editor.js";
+import { boundIn } from "./limits.js";
+
+const SETTLINGS = ["5m", "10m", "20m", "30m", "1h", "2h"];
+const RESTS = ["30m", "1h", "2h", "4h", "12h", "1d"];
+/** @type {Record<string, number>} */
+const SECONDS = { s: 1, m: 60, h: 3600, d: 86400 };
+const HOURS = ["mon-fri 07:00-18:00", "mon-fri 07:00-18:00, sat 08:00-12:00", "22:00-06:00", "sat-sun"];
+const ADVICE_BYTES_MAX = 500;
+/** A longer list would stall a phone. */
+const DEVICES_MAX = 1000;
+
+/** @param {string} length @returns {number} NaN if it is no duration */
+const secondsOf = (length) => Number.parseInt(length) * SECONDS[length.slice(-1)];
+
+/** @param {string[]} offered @param {string} [chosen] */
+const lengths = (offered, chosen = "") => [...new Set([...offered, chosen])].filter(secondsOf).sort((one, other) => secondsOf(one) - secondsOf(other)).map((one) => [one, lengthText(one)]);
+
+/** @param {DeviceContext} context @returns {string[]} the other devices, those in the nearest places first */
+function neighbours({ site, id }) {
+  const levels = names.place(id).split("/");
+  const { compare } = new Intl.Collator(undefined, { numeric: true });
+  /** @type {string[][]} */
+  const rings = [[], ...levels.map(() => [])];
+  for (const { id: other } of site.fleet.devices) {
+    const own = names.place(other).split("/");
+    const apart = levels.findIndex((level, index) => own[index] !== level);
+    if (other !== id) rings[apart < 0 ? 0 : levels.length - apart].push(other);
+  }
+  return rings.flatMap((ring) => ring.slice(0, DEVICES_MAX).sort((one, other) => compare(deviceText(one), deviceText(other)))).slice(0, DEVICES_MAX);
+}
+
+/** @param {string} id */
+const deviceText = (id) => [names.place(id), names.device(id)].filter(Boolean).map(isolated).join(" · ");
+
+export class ClauseFields {
+  element;
+  #context;
+  #type;
+  #limit;
+  #part;
+  #states = element("div.editor-states", { role: "group", "aria-label": t("is in the state") });
+  #bounds;
+  #rests;
+
+  /** @param {DeviceContext} context @param {string} type the metric that the limit guards @param {ValueLimit} limit */
+  constructor(context, type, limit) {
+    this.#context = context;
+    this.#type = type;
+    this.#limit = limit;
+    const { device_id: other = "", type: metric = "", after = "", at_most: restMax = "" } = limit.while ?? {};
+    const others = [...new Set([other, ...neighbours(context)])].filter(Boolean);
+    const part = (this.#part = {
+      metric: select("while-type", "", []),
+      device: select("while-device", other, [["", t("the same equipment")], ...others.map((id) => [id, deviceText(id)])]),
+      low: input("while-low", "", { size: "6" }),
+      high: input("while-high", "", { size: "6" }),
+      after: select("while-after", after, [["", lengthText("0m")], ...lengths(SETTLINGS, after)]),
+      restMax: select("while-at-most", restMax, [["", t("automatic")], ...lengths(RESTS, restMax), ["never", t("without an end")]]),
+      hours: input("hours", hoursText(limit.hours ?? ""), { size: "32", placeholder: t("at all hours"), ...VERBATIM }),
+      advice: input("advice", limit.advice ?? "", { placeholder: t("Shown with the alarm and in its messages") }),
+    });
+    this.#bounds = [field("", part.low), field("", part.high)];
+    const restHint = t("The limit applies if that metric is unknown or silent. After the longest rest, settling included, it applies anyway. “Automatic” allows a defrost 2 hours, and anything else no end.");
+    this.#rests = [field(t("Time to settle"), part.after), field(t("Longest rest"), part.restMax), element("p.editor-hint", { text: restHint })];
+    this.element = element(
+      "details.editor-more.limit-clauses",
+      { open: canRest(limit) || Boolean(limit.advice) },
+      element("summary", { text: t("Only at times, and what to do") }),
+      element("div", {}, field(t("Only while…"), part.metric), field(t("Measured by"), part.device), this.#states, ...this.#bounds, ...this.#rests),
+      element("div", {}, field(t("Only in these hours"), part.hours), suggestions(part.hours, HOURS.map(hoursText)), element("p.editor-hint", { text: t`By the plant's clock, such as ${hoursText(HOURS[1])}.` })),
+      element("div", {}, field(t("What to do"), part.advice)),
+    );
+    part.device.addEventListener("change", () => this.#showMetrics(part.metric.value));
+    part.metric.addEventListener("change", () => this.#showTest());
+    this.#showMetrics(metric);
+  }
+
+  /** Whether the form, as it stands, has times at which the limit does not apply. */
+  get canRest() {
+    return Boolean(this.#part.metric.value || this.#part.hours.value.trim());
+  }
+
+  get #device() {
+    return this.#part.device.value || this.#context.id;
+  }
+
+  /** @param {string} chosen */
+  #showMetrics(chosen) {
+    const { device, metric } = this.#part;
+    const sent = device.value ? [...(this.#context.site.fleet.get(device.value)?.metrics.keys() ?? [])].sort() : this.#context.types().filter((type) => type !== this.#type);
+    // The limit's own choice stays on offer, also if its sensor has fallen silent.
+    const saved = this.#limit.while && (this.#limit.while.device_id ?? "") === device.value ? [this.#limit.while.type] : [];
+    const choices = [...new Set([...sent, ...saved])].map((type) => [type, names.metric(this.#device, type)]);
+    metric.replaceChildren(...select("", chosen, [["", t("no condition")], ...choices]).options);
+    metric.value = choices.some(([type]) => type === chosen) ? chosen : "";
+    this.#showTest();
+  }
+
+  #showTest() {
+    const part = this.#part;
+    const type = part.metric.value;
+    const saved = this.#limit.while?.type === type ? this.#limit.while : undefined;
+    const chosen = saved?.is ?? [];
+    const states = [...new Set([...chosen, ...names.states(this.#device, type).map((one) => one.state)])];
+    const boxes = states.map((state) => element("label.check", {}, element("input", { type: "checkbox", name: "while-is", value: state, checked: chosen.includes(state) }), element("bdi", { text: state })));
+    this.#states.replaceChildren(element("span", { text: t("is in the state") }), ...boxes);
+    this.#states.hidden = states.length === 0;
+    [part.low.value, part.high.value] = [exact(saved?.low ?? ""), exact(saved?.high ?? "")];
+    const unit = names.unit(this.#device, type) && ` (${isolated(names.unit(this.#device, type))})`;
+    [t`is at least${unit}`, t`is at most${unit}`].forEach((label, index) => {
+      say(find(this.#bounds[index], "span"), label);
+      this.#bounds[index].hidden = !type || (states.length > 0 && !part.low.value && !part.high.value);
+    });
+    for (const one of this.#rests) one.hidden = !type;
+  }
+
+  /** @param {Fault} fault @returns {Pick<ValueLimit, "hours" | "while" | "advice">} */
+  read(fault) {
+    const { hours, advice } = this.#part;
+    if (new TextEncoder().encode(advice.value.trim()).length > ADVICE_BYTES_MAX) throw fault(advice, t("“What to do” is too long; keep it to a few sentences"));
+    const written = hours.value === hours.defaultValue ? this.#limit.hours : writtenHours(hours.value);
+    if (written === null) throw fault(hours, t`write the hours like ${hoursText(HOURS[1])}`);
+    return { hours: written || undefined, while: this.#circumstance(fault), advice: advice.value.trim() || undefined };
+  }
+
+  /** @param {Fault} fault @returns {Circumstance | undefined} */
+  #circumstance(fault) {
+    const part = this.#part;
+    const type = part.metric.value;
+    if (!type && part.device.value && part.device.value !== this.#limit.while?.device_id) throw fault(part.metric, t("choose a metric of that device"));
+    if (!type) return undefined;
+    const boxes = [...this.#states.querySelectorAll("input")];
+    const is = boxes.filter((box) => box.checked).map((box) => box.value);
+    const [low, high] = [part.low, part.high].map((control) => {
+      const value = boundIn(control, names.unit(this.#device, type));
+      if (value === null && control.value.trim()) throw fault(control, t`type a number, such as ${exact(7.5)}`);
+      return value ?? undefined;
+    });
+    const hasBounds = low !== undefined || high !== undefined;
+    if (is.length > 0 && hasBounds) throw fault(boxes[0], t("choose either states or values"));
+    if (is.length === 0 && !hasBounds) throw fault(boxes[0] ?? part.low, t`say what ${isolated(names.metric(this.#device, type))} must show for the limit to apply`);
+    if ((low ?? -Infinity) > (high ?? Infinity)) throw fault(part.high, t("type a number above the first"));
+    if (secondsOf(part.restMax.value) <= secondsOf(part.after.value)) throw fault(part.restMax, t("the longest rest must be longer than the time to settle"));
+    return { device_id: part.device.value || undefined, type, is: hasBounds ? undefined : is, low, high, after: part.after.value || undefined, at_most: part.restMax.value || undefined };
+  }
+}

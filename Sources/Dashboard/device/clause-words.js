@@ -1,0 +1,57 @@
+// When a limit applies, in plain words: its hours, and what another point must show.
+
+import { names } from "../live/names.js";
+import { counted, exact, isolated } from "../parts/format.js";
+import { t } from "../words/language.js";
+
+/** @type {Record<string, string>} */
+const TIME_UNITS = { s: "second", m: "minute", h: "hour", d: "day" };
+/** The node's words in hours (WeekHours.swift), and those of the reader. */
+const HOUR_WORDS = new Map(Object.entries({
+  mon: t("Mon"), tue: t("Tue"), wed: t("Wed"), thu: t("Thu"), fri: t("Fri"), sat: t("Sat"), sun: t("Sun"), night: "22:00-06:00", day: "06:00-22:00",
+}));
+/** Days, a time of day, or both. */
+const SPAN = /^((mon|tue|wed|thu|fri|sat|sun)([-| ]|$))*([\d:]+-[\d:]+|night|day)?$/;
+
+/** @param {string} length such as `10m` */
+export const lengthText = (length) => counted(Number.parseInt(length), TIME_UNITS[length.slice(-1)]);
+
+/** @param {string} hours such as `mon-fri 07:00-18:00` */
+export const hoursText = (hours) => hours.replace(/[a-z]+/gi, (word) => HOUR_WORDS.get(word.toLowerCase()) ?? word).replaceAll("-", "–");
+
+/**
+ * Puts hours that a person has typed into the node's words.
+ * @param {string} text
+ * @returns {string | null} null if they have another form than the node's, which checks the numbers
+ */
+export function writtenHours(text) {
+  const written = new Map([...HOUR_WORDS].map(([word, shown]) => [shown.toLowerCase(), word]));
+  const hours = text.trim().toLowerCase().replace(/\s*[–−-]\s*/g, "-").replace(/\s+/g, " ").replace(/[a-z]+/g, (word) => written.get(word) ?? word);
+  return hours.split(",").every((part) => SPAN.test(part.trim())) ? hours : null;
+}
+
+/**
+ * Whether there are times at which a limit does not apply.
+ * @param {Partial<ValueLimit>} limit
+ */
+export const canRest = (limit) => Boolean(limit.hours || limit.while);
+
+/** @param {Circumstance} circumstance @param {string} guarded the device whose names it uses if it has none of its own */
+function circumstanceText({ device_id: other, type, is = [], low, high, after, at_most: restMax = "never" }, guarded) {
+  const id = other ?? guarded;
+  const metric = isolated(names.metric(id, type));
+  const point = other ? t`${metric} of ${isolated(names.device(other))}` : metric;
+  const [from, to] = [low, high].map((value) => (value === undefined ? "" : `${exact(value)} ${isolated(names.unit(id, type))}`.trim()));
+  const bounds = from && to ? t`between ${from} and ${to}` : from ? t`at least ${from}` : t`at most ${to}`;
+  const parts = [
+    t`only while ${point} is ${is.length > 0 ? is.map(isolated).join(t(" or ")) : bounds}`,
+    after && t`with ${lengthText(after)} to settle`,
+    restMax !== "never" && t`resting ${lengthText(restMax)} at most`,
+  ];
+  return parts.filter(Boolean).join(", ");
+}
+
+/** @param {ValueLimit} limit @param {string} guarded @returns {string[]} empty for a limit that applies at all times */
+export function timesTexts(limit, guarded) {
+  return [limit.hours ? t`only ${hoursText(limit.hours)}` : "", limit.while ? circumstanceText(limit.while, guarded) : ""].filter(Boolean);
+}
