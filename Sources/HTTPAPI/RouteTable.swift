@@ -82,11 +82,13 @@ enum RouteTable {
         Row("/alarms/{id...}/unshelve", .on(.post, .operate, Handlers.postUnshelve)),
         Row("/alarms/{id...}/accept", .on(.post, .operate, Handlers.postAccept)),
         Row("/alarms/{id...}/reopen", .on(.post, .operate, Handlers.postReopen)),
-        Row("/coverage", .on(.get, .read) { LimitReach(handlers: $0).coverage }),
-        Row("/limits", .on(.get, .read, Handlers.getLimits)),
         Row(
-            "/limits/{id}", .edit(.plant, .put, .operate, Handlers.putLimit),
-            .edit(.plant, .delete, .operate, Handlers.deleteLimit)),
+            "/coverage", .on(.get, .read) { LimitReach(handlers: $0).coverage },
+            .on(.post, .operate) { LimitReach(handlers: $0).trial }),
+        Row("/limits", .on(.get, .read) { LimitRoutes(handlers: $0).list }),
+        Row(
+            "/limits/{id}", .edit(.plant, .put, .operate) { LimitRoutes(handlers: $0).put },
+            .edit(.plant, .delete, .operate) { LimitRoutes(handlers: $0).delete }),
         Row("/protection", .on(.get, .read) { GetProtection(handlers: $0).answer }),
         Row(
             "/mute", .edit(.plant, .post, .admin, Handlers.postMute),

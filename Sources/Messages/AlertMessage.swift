@@ -103,8 +103,8 @@ package struct AlertMessage: Sendable {
             (isOnMetric ? say("\(metric) of \(device)") : device) + (self["place"].map { say(" in \($0)") } ?? "")
         if let end { return ending(of: subject, after: SpanText(microseconds: end.microseconds(since: since))) }
         if kind == "system" { return words + "." }
-        if kind == "fleet" { return (isSilence ? "" : "\(metric): ") + words + "." + places }
-        return "\(isSilence ? say("\(subject) is silent") : subject): \(words)." + present + also
+        if kind == "fleet" { return (isSilence ? "" : "\(metric): ") + words + "." + places + advice }
+        return "\(isSilence ? say("\(subject) is silent") : subject): \(words)." + present + also + advice
     }
 
     private func ending(of subject: String, after length: SpanText) -> String {
@@ -216,6 +216,8 @@ package struct AlertMessage: Sendable {
         let list = named.joined(separator: ", ") + (more > 0 ? say(" and \(more) more") : "")
         return end == nil ? say(" Also unusual: \(list).") : say(" Also unusual meanwhile: \(list).")
     }
+
+    private var advice: String { self["advice"].map { say(" What to do: \($0)") } ?? "" }
 
     private var places: String {
         let all = body["places"]?.elements.compactMap(\.text).map(Self.line) ?? []

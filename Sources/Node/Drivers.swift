@@ -24,6 +24,7 @@ package struct Drivers: Sendable {
     let errands: Errands
     let fills: StoreFallback
     let sourceBoard = SourceBoard()
+    let situation = SituationBoard()
     let schedulers = SchedulerHolder()
     let farewells = LeaveNotices()
     let rejected = Rejected(clock: SystemClock())

@@ -188,7 +188,8 @@ package final class Node: Service, SourceNode {
             keeper: drivers.keeper, flock: peers.flock, neighbourhood: neighbourhood, plantKeeper: plantKeeper,
             localCopy: drivers.localCopy, schedulers: drivers.schedulers, board: drivers.board, caretaker: caretaker,
             copies: copies, leaveCourier: leaveCourier, deliveries: deliveryRole, logger: logger)
-        let chores = ScoringChores(scoring: scoring, ingest: ingest, peers: peers, localCopy: drivers.localCopy)
+        let chores = ScoringChores(
+            scoring: scoring, ingest: ingest, peers: peers, localCopy: drivers.localCopy, situation: drivers.situation)
         let deriving = Deriver.Surroundings(
             settings: settings, ingest: ingest, scoring: scoring, peers: peers, plantKeeper: plantKeeper,
             intake: intake, archive: archive, records: records, eraser: Eraser(store, drivers.storeGuard),
@@ -203,7 +204,8 @@ package final class Node: Service, SourceNode {
         let alerts = AlertRole(
             standing: standing, store: store, desk: desk, plantKeeper: plantKeeper, audience: drivers.audience,
             errands: drivers.errands, board: drivers.board, care: care, feed: feed, flockStatus: flockStatus,
-            comparisons: comparisons, bulletins: bulletins, deliveries: deliveryRole, logger: logger)
+            comparisons: comparisons, situation: drivers.situation, bulletins: bulletins, deliveries: deliveryRole,
+            logger: logger)
         let protection = ProtectionWatch(
             standing: standing, store: store, desk: desk, plantKeeper: plantKeeper, audience: drivers.audience,
             scoring: scoring, peers: peers, readings: readings)

@@ -11,6 +11,7 @@ struct ScoringChores {
     let ingest: Ingest
     let peers: Peers
     let localCopy: LocalCopy?
+    let situation: SituationBoard
 
     /// How often `latest` is flushed to the store.
     private static let flushPeriod = Duration.seconds(2)
@@ -32,6 +33,7 @@ struct ScoringChores {
             group.addTask { await self.storeFaults() }
             group.addTask { await self.keepFaults() }
             group.addTask { await self.scoring.whenLocal { await MissedSearch.run(on: $0) } }
+            group.addTask { await self.followCues() }
         }
     }
 
@@ -39,8 +41,12 @@ struct ScoringChores {
     private func storeFaults() async {
         while (try? await Task.sleep(for: Self.faultsPeriod)) != nil {
             await scoring.whenLocal { await $0.tellFaults() }
-            await scoring.whenLocal { await $0.catchUp() }
+            await scoring.whenLocal { await MissedSearch.catchUp(on: $0) }
         }
+    }
+
+    private func followCues() async {
+        await scoring.whenLocal { await CueRounds.run(on: $0, among: peers, showingOn: situation) }
     }
 
     private func flushLatest() async {

@@ -19,6 +19,9 @@ package struct PlantState: Sendable {
     private var kindsBesideNames: Set<String> = []
     private(set) var census = PlaceCensus()
 
+    /// An exception can have exceptions of its own, to this depth.
+    static let exceptionsDepthMax = 8
+
     /// The plant of a node that has heard of it from nowhere yet.
     package init() {}
 
@@ -38,6 +41,12 @@ package struct PlantState: Sendable {
 
     package func limit(_ id: String) -> AlarmLimit? { limitsByID[id] }
     package var limits: [AlarmLimit] { ByteOrder.sorted(limitsByID.keys).compactMap(limit) }
+
+    /// The id that a limit is an exception to, the id that this one is an exception to, and so on.
+    func originals(of limit: AlarmLimit) -> [String] {
+        guard let first = limit.clauses.insteadOf else { return [] }
+        return Array(sequence(first: first) { self.limit($0)?.clauses.insteadOf }.prefix(Self.exceptionsDepthMax + 1))
+    }
 
     /// Ordered by their end, with the endless ones last.
     package func mutes(at time: Instant) -> [Mute] {
@@ -132,7 +141,7 @@ package struct PlantState: Sendable {
     private mutating func take(_ entries: [NameEntry]) {
         let old = names
         names = old.applying(entries)
-        limitIndex.places = names.places
+        (limitIndex.places, limitIndex.kinds) = (names.places, names.kinds)
         for (path, devices) in old.paths(editedBy: entries) { census.remove(devices, from: path) }
         for (path, devices) in names.paths(editedBy: entries) { census.add(devices, to: path) }
     }

@@ -8,10 +8,14 @@ struct LineReader: Sendable {
         let entries: [NameEntry]
         fileprivate let series: Series
         fileprivate let span: Range<Instant>
+        /// The whole posting of a cue, because a rest can begin before the log and outlast it.
+        fileprivate var service = Instant.distantPast ..< .distantFuture
         fileprivate let names: DeviceNames
         fileprivate var terms = DayLog.Terms()
         /// A line without readings is a finding only if it should have had some.
         fileprivate let isExpected: Bool
+        /// For each circumstance of its limits, the series that show it.
+        private(set) var cues: [Circumstance: [Order]] = [:]
 
         init(_ posting: Posting, of row: DeviceRow, _ limits: [DatedLimit], for report: Report) {
             (series, span) = (posting.series, posting.span.clamped(to: report.span))
@@ -28,10 +32,29 @@ struct LineReader: Sendable {
                 span.upperBound.microseconds(since: row.firstSeen) > Course.gapMin
                 && !(row.isRetired && row.lastHeard < span.lowerBound)
         }
+
+        /// - Parameter rows: Those of the devices that circumstances name, and of this one.
+        mutating func findCues(
+            of posting: Posting, in past: PastNames, _ rows: [DeviceID: DeviceRow], _ source: any LogSource,
+            for report: Report
+        ) async throws(StoreError) {
+            for circumstance in Set(terms.limits.compactMap(\.limit.clauses.circumstance)) {
+                let all = try await posting.cues(
+                    of: circumstance, past, report.names.fittings, first: source.firstReading)
+                cues[circumstance] = all.compactMap { cue, test in
+                    guard let row = rows[cue.series.device], cue.span.overlaps(span) else { return nil }
+                    var order = Order(cue, of: row, [], for: report)
+                    (order.terms.test, order.service) = (test, cue.span)
+                    return order
+                }
+            }
+        }
     }
 
     let source: any LogSource
     let report: Report
+    /// A limit's hours are those of the plant, in whatever time zone the log is written.
+    private var plantClock: LocalClock { source.localClock }
 
     private static let readersMax = 4
     private static let highlightsMax = 6
@@ -66,6 +89,7 @@ struct LineReader: Sendable {
             let (series, span) = (order.series, order.span)
             let usual = try await source.usual(of: series, at: report.made)
             var terms = order.terms
+            terms.limits = try await resting(order)
             let measure = usual.measure(set: order.names.measure(of: series.metric))
             terms.errorCodes = usual.errorCodes(of: measure)
             let meter = Meter(measure, in: span, by: .day, on: report.clock)
@@ -78,6 +102,28 @@ struct LineReader: Sendable {
         } catch {
             return .failure(error)
         }
+    }
+
+    /// The order's limits, without the times in which they did not apply.
+    private func resting(_ order: Order) async throws(StoreError) -> [DatedLimit] {
+        var (limits, pauses) = (order.terms.limits, [Circumstance: TimeSpans]())
+        for (circumstance, cues) in order.cues {
+            for cue in cues {
+                var terms = cue.terms
+                terms.errorCodes = try await source.usual(of: cue.series, at: report.made).errorCodes
+                var log = try await source.fill(DayLog(days: [cue.span], terms), from: cue.series)
+                log.finish(at: report.made)
+                pauses[circumstance] = log.pauses.clamped(to: cue.service).union(pauses[circumstance] ?? TimeSpans())
+            }
+        }
+        // An excursion may begin before the log, and its delay may run out after it.
+        let from = order.span.lowerBound.advanced(byMicroseconds: -AlarmLimit.patienceMax)
+        let times = from...order.span.upperBound.advanced(byMicroseconds: AlarmLimit.patienceMax)
+        for (index, clauses) in limits.map(\.limit.clauses).enumerated() where clauses.canRest {
+            let own = clauses.circumstance.flatMap { pauses[$0] } ?? TimeSpans()
+            limits[index].rest(in: Rests(of: clauses, pauses: own, on: plantClock).spans(around: times))
+        }
+        return limits
     }
 
     /// The gravest and longest excursions. Each series has its turn before any has a second, and measurements precede contacts.

@@ -36,6 +36,12 @@ struct LogLists {
         return (parts.compactMap(\.self) + limit.states).joined(separator: say(" or "))
     }
 
+    /// When a limit applies.
+    func times(of limit: AlarmLimit) -> String {
+        LimitClauses(hours: limit.clauses.hours, circumstance: limit.clauses.circumstance).words(in: say).joined(
+            separator: ", ")
+    }
+
     private func signed(_ remark: Alarm.Remark) -> String {
         "\(remark.by == "anybody" ? say("anybody") : remark.by), \(clock.minute(of: remark.at))"
             + (remark.note.isEmpty ? "" : ": " + remark.note)
@@ -152,6 +158,7 @@ struct LogLists {
                 text(of: $0) + ($0.patience > 0 ? say(" for \(SpanText(microseconds: $0.patience))") : "")
                     + (hasNewPriority ? ", " + say(word: $0.priority.name) : "")
                     + " (\([$0.metric.text, $0.device?.text, $0.place].compactMap(\.self).joined(separator: ", ")))"
+                    + $0.clauses.words(in: say).map { ", " + $0 }.joined()
             } ?? "–"
         }
         return [
@@ -216,6 +223,7 @@ struct LogLists {
     private func title(of field: NameField) -> String {
         switch field {
         case .place: say("Place")
+        case .kind: say("Kind")
         case .valid: say("Valid range")
         case .holdsFor: say("A value holds for")
         case .measures: say("Measures")

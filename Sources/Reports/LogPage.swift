@@ -34,7 +34,7 @@ struct LogPage {
         let signature = Document.Table(
             "", [say("Checked by"), say("Date"), say("Signature")], [[.blank, .blank, .blank]])
         return [highlights] + [further].filter { !$0.rows.isEmpty } + [gaps, lists.corrections, signature]
-            + [otherAlarms, lists.notesAndWork] + grids
+            + [rests].filter { !$0.rows.isEmpty } + [otherAlarms, lists.notesAndWork] + grids
     }
 
     private func length(_ microseconds: Int64) -> String {
@@ -87,6 +87,18 @@ struct LogPage {
     private var gaps: Document.Table {
         let kept = (report.dropped?.upperBound ?? .distantPast) ..< .distantFuture
         return spans(say("Gaps")) { $0.log.gaps.map { $0.clamped(to: kept) }.filter { !$0.isEmpty } }
+    }
+
+    /// One row for each limit, with the series whose own it is.
+    private var rests: Document.Table {
+        let all = shown.flatMap { line in line.rests(until: report.made).map { (name: line.name, rest: $0) } }
+        let rows = Dictionary(grouping: all) { lists.text(of: $0.rest.limit) + ": " + lists.times(of: $0.rest.limit) }
+            .sorted { $0.key < $1.key }.map { why, own in
+                let series = own.map { "\($0.name) (\($0.rest.spans.all.count)×, \(length($0.rest.spans.length)))" }
+                return [why, series.joined(separator: "; ")]
+            }
+        return lists.list(
+            say("When limits did not apply"), [say("Limit"), say("Series, how often and how long")], rows)
     }
 
     /// One row for each series, or for those with the same times, as after a power cut.

@@ -15,7 +15,7 @@ struct LogSheet {
         [
             days, gaps, lists.alarms(report.alarms, titled: say("Alarms")), lists.corrections, lists.notesAndWork,
             excursions,
-        ]
+        ] + [rests].filter { !$0.rows.isEmpty }
     }
 
     private var days: Document.Table {
@@ -48,6 +48,17 @@ struct LogSheet {
     private var gaps: Document.Table {
         let rows = report.series.flatMap { line in line.log.gaps.map { cells(line, $0) } }
         return Document.Table(say("Gaps"), [say("Series"), say("From"), say("To")], rows)
+    }
+
+    private var rests: Document.Table {
+        let rows = report.series.flatMap { line in
+            line.rests(until: report.made).flatMap { limit, spans in
+                let why = [lists.text(of: limit), lists.times(of: limit)].map(Cell.text)
+                return spans.all.prefix(Course.gapsMax).map { cells(line, $0) + why }
+            }
+        }
+        let headings = [say("Series"), say("From"), say("To"), say("Limit"), say("Applies")]
+        return Document.Table(say("When limits did not apply"), headings, rows)
     }
 
     private var excursions: Document.Table {

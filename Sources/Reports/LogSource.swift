@@ -4,6 +4,7 @@ package import Telemetry
 /// What a log is made from, besides the plant. The services of a node explain each member.
 package protocol LogSource: Sendable {
     var time: Instant { get }
+    var localClock: LocalClock { get }
 
     func devices(after: DeviceID?, limit: Int) async throws(StoreError) -> [DeviceRow]
     func firstReading(of series: Series, in range: Range<Instant>) async throws(StoreError) -> Instant?
@@ -18,6 +19,7 @@ struct NodeRecords: LogSource {
     let node: any NodeService
 
     var time: Instant { node.intake.receiptTime() }
+    var localClock: LocalClock { node.archive.localClock }
 
     func devices(after: DeviceID?, limit: Int) async throws(StoreError) -> [DeviceRow] {
         try await node.fleet.devices(after: after, limit: limit)

@@ -15,6 +15,12 @@ package struct Report: Sendable {
         var unit: String { names.metrics[series.metric]?.unit ?? "" }
         var limits: [AlarmLimit] { log.terms.limits.map(\.limit) }
 
+        /// The times so far at which a limit did not apply, for each limit that has some.
+        package func rests(until now: Instant) -> [(limit: AlarmLimit, spans: TimeSpans)] {
+            let past = log.range.clamped(to: .distantPast..<now)
+            return log.terms.limits.map { ($0.limit, $0.rests.clamped(to: past)) }.filter { !$0.1.isEmpty }
+        }
+
         var unitOfUse: String {
             guard log.meter?.measure == .perHour, !unit.isEmpty else { return unit }
             return unit.hasSuffix("/h") ? String(unit.dropLast(2)) : unit + (unit.hasSuffix("W") ? "h" : "·h")

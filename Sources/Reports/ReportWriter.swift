@@ -28,9 +28,12 @@ package struct ReportWriter: Sendable {
         let past = PastNames(state, changes: try await plant.allChanges(since: start), since: start)
         var scope = LogScope(areas ?? [Place(place ?? "")], in: span, past, state.names)
         var report = Report(place: place, span: span, clock: clock, made: source.time, names: state.names)
-        var changes = LimitChanges(try await PastLimits(state, from: plant), in: span)
+        let limits = try await PastLimits(state, from: plant)
+        var changes = LimitChanges(limits, in: span)
         let postings = try await postings(in: &scope, past, state.names.fittings)
-        let orders = postings.prefix(Self.seriesMax).map { LineReader.Order($0, of: $1, changes.add($0), for: report) }
+        let orders = try await orders(for: postings.prefix(Self.seriesMax), in: report, past, cues: limits.cueDevices) {
+            changes.add($0)
+        }
         report.names = state.names.applying(orders.flatMap(\.entries))
         let reader = LineReader(source: source, report: report)
         report.series = try await reader.lines(orders)
@@ -43,6 +46,58 @@ package struct ReportWriter: Sendable {
         report.settingChanges = past.edits.compactMap(scope.shown)
         report.limitChanges = changes.rows(audit: try await source.audit(limit: Report.rowsMax), isWhole: scope.isWhole)
         return report
+    }
+
+    /// How often a limit would have rung on these series, with the readings of their present sensors and units.
+    /// - Parameter limits: The limit in the unit of each series.
+    package func trial(of limits: [Series: AlarmLimit], in span: Range<Instant>) async throws(StoreError)
+        -> [LimitTrial]
+    {
+        let state = try await plant.freshPlant()
+        let start = span.lowerBound.advanced(byMicroseconds: -SilenceTimeout.longest)
+        let past = PastNames(state, changes: try await plant.allChanges(since: start), since: start)
+        let report = Report(place: nil, span: span, clock: source.localClock, made: source.time, names: state.names)
+        let (rows, fittings) = (try await rows(of: Set(limits.keys.map(\.device))), state.names.fittings)
+        var postings: [(Posting, DeviceRow)] = []
+        for series in limits.keys.sorted() {
+            guard let row = rows[series.device] else { continue }
+            postings += try await Posting.all(of: series, past, fittings, first: source.firstReading)
+                .filter { $0.span.overlaps(span) && $0.isCurrent(fittings) }.map { ($0, row) }
+        }
+        let cues = Set(limits.values.compactMap(\.clauses.circumstance?.device).flatMap(fittings.relatives))
+        let orders = try await orders(for: postings[...], in: report, past, cues: cues) { posting in
+            limits[posting.series].map { [DatedLimit($0)] } ?? []
+        }
+        let lines = Dictionary(
+            grouping: try await LineReader(source: source, report: report).lines(orders), by: \.series)
+        return lines.map { LimitTrial(of: $0, by: $1.map(\.log)) }.sorted {
+            ($1.alarmsCount, $0.series) < ($0.alarmsCount, $1.series)
+        }
+    }
+
+    /// - Parameter cues: The devices that the limits' circumstances may name.
+    private func orders(
+        for postings: ArraySlice<(Posting, DeviceRow)>, in report: Report, _ past: PastNames, cues: Set<DeviceID>,
+        limits: (Posting) -> [DatedLimit]
+    ) async throws(StoreError) -> [LineReader.Order] {
+        let rows = try await rows(of: cues).merging(postings.map { ($1.device, $1) }) { $1 }
+        var orders: [LineReader.Order] = []
+        for (posting, row) in postings {
+            var order = LineReader.Order(posting, of: row, limits(posting), for: report)
+            try await order.findCues(of: posting, in: past, rows, source, for: report)
+            orders.append(order)
+        }
+        return orders
+    }
+
+    private func rows(of devices: Set<DeviceID>) async throws(StoreError) -> [DeviceID: DeviceRow] {
+        var (found, page) = ([DeviceID: DeviceRow](), [DeviceRow]())
+        while found.count < devices.count {
+            page = try await source.devices(after: page.last?.device, limit: Report.rowsMax)
+            for row in page where devices.contains(row.device) { found[row.device] = row }
+            if page.count < Report.rowsMax { break }
+        }
+        return found
     }
 
     /// The days that retention has taken, up to the first that a later import has brought back.

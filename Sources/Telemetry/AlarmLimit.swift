@@ -20,6 +20,9 @@ package struct AlarmLimit: Hashable, Sendable {
     /// The on-delay: how long a value must be out of bounds before it alarms, in microseconds.
     package let patience: Int64
     package let priority: AlarmPriority
+    @Indirect package private(set) var clauses = LimitClauses()
+    /// Nil for a limit that always applies, and for any that `LimitIndex.limits(of:)` has not given.
+    @IndirectOptional package internal(set) var rests: Rests?
 
     package static let countMax = 50_000
     package static let idBytesMax = 64
@@ -29,7 +32,7 @@ package struct AlarmLimit: Hashable, Sendable {
     package init(
         id: String, metric: Metric, devices: GlobPattern = .all, place: String? = nil, low: Double?, high: Double?,
         states: [String] = [], hysteresis: Double? = nil,
-        patience: Int64 = patienceUsual, priority: AlarmPriority = .medium
+        patience: Int64 = patienceUsual, priority: AlarmPriority = .medium, clauses: LimitClauses = LimitClauses()
     ) {
         self.id = id
         self.metric = metric
@@ -41,8 +44,22 @@ package struct AlarmLimit: Hashable, Sendable {
         let numbers = states.flatMap { [(StateWord.number(of: $0), $0), (StateWord.code(of: $0), $0)] }
         stateByNumber = Dictionary(numbers) { first, _ in first }
         self.hysteresis = hysteresis
-        self.patience = patience
+        self.patience = clauses.circumstance?.device == nil ? patience : max(patience, Circumstance.newsLag)
         self.priority = priority
+        self.clauses = clauses
+    }
+
+    package func with(_ clauses: LimitClauses) -> AlarmLimit {
+        var limit = self
+        limit.clauses = clauses
+        return limit
+    }
+
+    /// Unlike a comparison of `rests` with nil, it copies nothing.
+    package var canRest: Bool { _rests.hasValue }
+
+    package func applies(at time: Instant) -> Bool {
+        !canRest || rests?.spans(around: time...time).span(containing: time) == nil
     }
 
     /// Whether the text is a valid ID: letters, digits, `-`, `.` and `_`, but not only dots, which URL paths lose.

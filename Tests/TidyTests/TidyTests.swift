@@ -89,10 +89,10 @@ import Testing
     private static let longTypes = Ratchet(
         limit: 800,
         exceptions: [
-            "Handlers": 2_711,
+            "Handlers": 2_662,
             "IngestCore": 1_397,
             "MembershipCore": 820,
-            "Scoring": 1_010,
+            "Scoring": 1_008,
             "SeriesState": 887,
             "SlotCore": 900,
             "World": 1_512,

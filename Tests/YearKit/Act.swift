@@ -32,12 +32,15 @@ struct LimitText: CustomStringConvertible {
     let type: String
     var device: String?
     var place: String?
+    var kind: String?
+    var insteadOf: String?
     /// Nil for a limit that forbids `state`.
     let bounds: ClosedRange<Double>?
     let isHigh: Bool
 
     var description: String {
-        "\(id): \(type) of \(device ?? place ?? "all") \(bounds?.description ?? Self.state) \(isHigh ? "high" : "medium")"
+        "\(id): \(type) of \(device ?? place ?? kind ?? "all") \(bounds?.description ?? Self.state) \(isHigh ? "high" : "medium")"
+            + (insteadOf.map { " instead of \($0)" } ?? "")
     }
 }
 
@@ -47,7 +50,7 @@ enum Act {
     case swap(out: Sensor?, in: Sensor?)
     /// The sensor sends a harmless word, and so has a series of states from now on.
     case boot(Sensor)
-    case name(String, String)
+    case name(String, String), setKind([String], String)
     case sheet([String], place: String)
     case announce(String, place: String)
     case movePlace(String, to: String)
@@ -71,7 +74,7 @@ enum Act {
     var route: String? {
         switch self {
         case .name: "PATCH /devices/{device_id}"
-        case .sheet: "POST /names"
+        case .sheet, .setKind: "POST /names"
         case .movePlace: "PATCH /places/{id}"
         case .replace: "POST /devices/{device_id}/replace"
         case .drop: "PATCH /devices/{device_id}/metrics/{type}"

@@ -32,6 +32,7 @@ struct LogText {
     /// The sum of all days and series.
     var secondsBeyond: Int64 = 0
     var limitsChangedAt: [Int64] = []
+    var firstKindsAt: [Int64] = []
     /// The bystander's use on each day: by the log, and by a summary of that day alone.
     var uses: [(day: Range<Int64>, logged: Double, summed: Double)] = []
 }
@@ -48,6 +49,8 @@ struct Diary {
         /// A freezer's first limits also cover its earlier readings, and so does the explanation of its metric.
         let isUnguarded: Bool
         let isUnderstood: Bool
+        /// So does its first kind.
+        let hasKind: Bool
         var isStruck = false
         var isImported = false
     }
@@ -77,7 +80,8 @@ struct Diary {
                 Entry(
                     sensor: freezer.sensor, place: place, shop: world.settings.places[place]?.parent, span: span,
                     celsius: celsius, isBreach: breaking.contains(id),
-                    isUnguarded: !guarded.contains(id), isUnderstood: freezer.isUnderstood))
+                    isUnguarded: !guarded.contains(id), isUnderstood: freezer.isUnderstood,
+                    hasKind: world.settings.kinds[id] != nil))
         }
     }
 
@@ -125,7 +129,9 @@ struct Diary {
             let own = LogText.Excursion(
                 sensor: entry.sensor.id, place: settings.path(entry.place), span: entry.span,
                 worst: entry.sensor.value(entry.celsius))
-            let isExplained = entry.isUnguarded && log.limitsChangedAt.contains { $0 > entry.span.lowerBound }
+            let isExplained =
+                entry.isUnguarded && log.limitsChangedAt.contains { $0 > entry.span.lowerBound }
+                || !entry.hasKind && log.firstKindsAt.contains { $0 > entry.span.lowerBound }
             guard entry.isBreach || isExplained || !entry.isUnderstood else { continue }
             if rest.remove(own) == nil, entry.isBreach {
                 return (

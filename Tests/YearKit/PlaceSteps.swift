@@ -26,7 +26,7 @@ enum PlaceSteps {
         let (id, deletes) = (freezer.sensor.id, step.how % 2 == 0)
         script.add(deletes ? .delete(id) : .retire(id)) {
             $0.freezers[number] = nil
-            if deletes { ($0.settings.names[id], $0.settings.homes[id]) = (nil, nil) }
+            if deletes { $0.settings.forget(id) }
         }
     }
 

@@ -105,6 +105,9 @@ struct Script {
             case .boot: SensorSteps.boot
             case .editRecords: SensorSteps.editRecords
             case .setLimit: OfficeSteps.setLimit
+            case .setKind: KindSteps.setKind
+            case .setKindLimit: KindSteps.setKindLimit
+            case .setException: KindSteps.setException
             case .setPhone: OfficeSteps.setPhone
             case .removeLimit, .removePhone: OfficeSteps.remove
             case .fallback: OfficeSteps.fallback

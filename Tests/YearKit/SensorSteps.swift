@@ -16,6 +16,7 @@ enum SensorSteps {
             $0.freezers[number]?.awaited = (new, move, namesMetric || new.make != .obscure || old.make == .obscure)
             $0.settings.names[new.id] = $0.settings.names[old.id]
             $0.settings.homes[new.id] = $0.settings.homes[old.id]
+            $0.settings.kinds[new.id] = $0.settings.kinds[old.id] ?? $0.settings.kinds[new.id]
         }
     }
 
@@ -38,7 +39,7 @@ enum SensorSteps {
         else { return }
         script.add(.undo(move: move)) {
             $0.freezers[number]?.awaited = nil
-            ($0.settings.names[sensor.id], $0.settings.homes[sensor.id]) = (nil, nil)
+            $0.settings.forget(sensor.id)
         }
         forgetPapers(naming: sensor, &script)
     }
@@ -69,7 +70,7 @@ enum SensorSteps {
     static func deleteOldSensor(_ step: Step, _ script: inout Script) {
         guard let old = script.drawer.pick(step.who) else { return }
         script.drawer.removeAll { $0 == old }
-        script.add(.delete(old.id)) { ($0.settings.names[old.id], $0.settings.homes[old.id]) = (nil, nil) }
+        script.add(.delete(old.id)) { $0.settings.forget(old.id) }
     }
 
     static func dropBriefly(_ step: Step, _ script: inout Script) {

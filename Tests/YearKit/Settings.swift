@@ -7,12 +7,13 @@ struct Settings: Equatable {
     }
 
     struct Limit: Equatable {
-        enum Scope: Equatable { case all, place(Int), freezer(Int) }
+        enum Scope: Equatable { case all, place(Int), freezer(Int), kind(String) }
 
         let scope: Scope
         /// Nil for a limit on the probe's state.
         let celsius: ClosedRange<Double>?
         let isHigh: Bool
+        var insteadOf: String?
 
         func isBroken(by mishap: Mishap) -> Bool {
             switch mishap {
@@ -33,9 +34,10 @@ struct Settings: Equatable {
     enum Holder: Equatable { case key, person(place: Int) }
 
     var places: [Int: Place] = [:]
-    /// Each sensor's name and place.
+    /// Each sensor's name, place and kind.
     var names: [String: String] = [:]
     var homes: [String: Int] = [:]
+    var kinds: [String: String] = [:]
     var limits: [String: Limit] = [:]
     var phones: [String: Rule] = [:]
     var fallback: String?
@@ -45,6 +47,8 @@ struct Settings: Equatable {
         guard let place = places[number] else { return "" }
         return place.parent.map { path($0) + "/" + place.name } ?? place.name
     }
+
+    mutating func forget(_ sensor: String) { (names[sensor], homes[sensor], kinds[sensor]) = (nil, nil, nil) }
 
     func text(of rule: Rule) -> String {
         switch rule {
@@ -76,6 +80,7 @@ struct Settings: Equatable {
         let edited = file.phones.filter { phones[$0.key] != $0.value }
         rename(to: names.merging(file.names) { $1 })
         homes.merge(file.homes) { $1 }
+        kinds.merge(file.kinds) { $1 }
         limits.merge(file.limits) { $1 }
         phones.merge(edited) { $1 }
     }
@@ -94,7 +99,7 @@ struct Settings: Equatable {
         result.rename(to: reverted { $0.names })
         (result.places, result.homes) = (reverted { $0.places }, reverted { $0.homes })
         (result.limits, result.phones) = (reverted { $0.limits }, reverted { $0.phones })
-        result.holders = reverted { $0.holders }
+        (result.holders, result.kinds) = (reverted { $0.holders }, reverted { $0.kinds })
         result.fallback = reverted { $0.fallback.map { [0: $0] } ?? [:] }[0]
         return isOvertaken ? nil : result
     }

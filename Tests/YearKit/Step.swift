@@ -6,6 +6,7 @@ struct Step: CustomStringConvertible {
         case setLimit, removeLimit, setPhone, removePhone, fallback, mute, work
         case admit, assign, revoke, undo, keepFile, applyFile, editRecords
         case backUp, restore, lag, failOver, restart, emptyDisks, setClock, passMonth
+        case setKind, setKindLimit, setException
     }
 
     let kind: Kind
@@ -23,13 +24,15 @@ struct Step: CustomStringConvertible {
         .renamePlace, .moveFreezer, .announce, .enterReplacement, .enterReplacement, .setLimit, .setLimit, .setPhone,
         .setPhone, .undo, .undo, .keepFile, .keepFile, .fitSpare, .movePlace, .nameFreezer,
     ]
+    private static let ofKinds: [Kind] = [.setKind, .setKind, .setKindLimit, .setException]
     /// The second of each pair follows the first within a few steps.
     private static let sequels: [Kind: Kind] = [
         .enterReplacement: .fit, .keepFile: .applyFile, .backUp: .restore, .lag: .failOver, .admit: .revoke,
     ]
 
     /// Each seed leaves out some kinds, so that the others meet more often.
-    static func schedule(seed: UInt64, count: Int) -> [Step] {
+    /// - Parameter withKinds: False for the seeds that are pinned without them.
+    static func schedule(seed: UInt64, count: Int, withKinds: Bool = false) -> [Step] {
         var state = seed
         // SplitMix64.
         func draw(_ bound: Int) -> Int {
@@ -39,7 +42,8 @@ struct Step: CustomStringConvertible {
             return Int((word ^ word >> 31) % UInt64(bound))
         }
         let oneIn = 2 + draw(4)
-        let kinds = (Kind.allCases + frequent).filter { _ in draw(oneIn) == 0 } + [.setLimit]
+        let usual = Kind.allCases.filter { !ofKinds.contains($0) } + frequent
+        let kinds = usual.filter { _ in draw(oneIn) == 0 } + [.setLimit] + (withKinds ? ofKinds : [])
         var due: [Int: Kind] = [:]
         return (0..<count).map { index in
             let kind = due[index] ?? kinds[draw(kinds.count)]

@@ -45,13 +45,15 @@ struct World {
 
     private func limits(of number: Int, _ freezer: Freezer) -> [String: Settings.Limit] {
         guard freezer.isUnderstood, !freezer.isDropped else { return [:] }
-        return settings.limits.filter {
+        let covering = settings.limits.filter {
             switch $0.value.scope {
             case .all: true
             case .place(let place): isFreezer(freezer, in: place)
             case .freezer(let own): own == number
+            case .kind(let kind): settings.kinds[freezer.sensor.id] == kind
             }
         }
+        return covering.filter { id, _ in !covering.values.contains { $0.insteadOf == id } }
     }
 
     private func takers(of freezer: Freezer, isHigh: Bool) -> [String] {
@@ -128,7 +130,10 @@ struct World {
             for (id, limit) in limits(of: number, freezer) {
                 var hearers = takers(of: freezer, isHigh: limit.isHigh).map(Watch.Hearer.phone)
                 if !hearers.isEmpty || !phones(of: freezer, isHigh: limit.isHigh).isEmpty { hearers.append(.anybody) }
-                for hearer in hearers + [.page] { all.insert(Watch(freezer: number, limit: id, hearer: hearer)) }
+                // An exception goes on with the watch of its original.
+                for id in [id, limit.insteadOf ?? id] {
+                    for hearer in hearers + [.page] { all.insert(Watch(freezer: number, limit: id, hearer: hearer)) }
+                }
             }
         }
         return all

@@ -69,14 +69,15 @@ struct AlarmContext: Hashable, Sendable {
         var marked = episode
         marked.finding.isWithinLimits =
             line.first { $0.episode.peak == episode.peak }?.episode.finding.isWithinLimits
-            ?? (knownLimits?.limits(of: episode.series).areBroken(by: episode.value) == false)
+            ?? (knownLimits?.limits(of: episode.series, at: episode.peak).areBroken(by: episode.value) == false)
         return marked
     }
 
     func isUnguarded(_ series: Series) -> Bool { knownLimits?.limits(of: series).isEmpty == true }
 
-    func holdsLimits(_ row: LiveReading) -> Bool {
-        knownLimits?.limits(of: row.series).areBroken(by: row.metric.value) == false
+    /// - Parameter time: Until when the value has held, if that is after its reading.
+    func holdsLimits(_ row: LiveReading, at time: Instant? = nil) -> Bool {
+        knownLimits?.limits(of: row.series, at: time ?? row.metric.time).areBroken(by: row.metric.value) == false
     }
 
     /// Whether it breaks a limit, or is the silence of something that has one.
@@ -94,6 +95,21 @@ struct AlarmContext: Hashable, Sendable {
         return valueLimits.limits(of: episode.series).contains {
             !$0.holds(value) && $0.isAbove(value) != (side == .above)
         }
+    }
+
+    /// What the owner of the broken limit wants done.
+    func advice(on alert: Alert) -> String? {
+        guard alert.what == .limit else { return nil }
+        let episode = alert.episode
+        guard episode.kind == .fleet else {
+            return valueLimits.limits(of: episode.series).first { $0.id == episode.finding.limitID }?.clauses.advice
+        }
+        // An incident does not say which limits its members break, so it gets only advice that all of theirs give.
+        let all = alert.members.keys.lazy.flatMap {
+            valueLimits.limits(of: Series(device: $0, metric: episode.series.metric))
+        }
+        let texts = Set(all.filter { $0.priority == alert.priority }.map(\.clauses.advice))
+        return texts.count == 1 ? texts.first ?? nil : nil
     }
 
     /// Whether it is an anomaly of a dropped metric, or the silence of a spare that waits for its fitter. The old sensor

@@ -24,7 +24,7 @@ extension AlertEntry {
     /// Whether an unusual value is beyond another limit on this alarm's side, whose `for` still runs.
     private func breaksMilderLimit(_ new: AnomalyEpisode, _ context: AlarmContext) -> Bool {
         guard !new.isWatchedFault, episode.ending == nil || episode.ending == .swung else { return false }
-        return context.valueLimits.limits(of: episode.series).contains {
+        return context.valueLimits.limits(of: episode.series, at: new.peak).contains {
             $0.states.isEmpty && !$0.holds(new.value) && $0.finding(new.value).side == episode.limitSide
         }
     }
@@ -177,7 +177,7 @@ extension AlertEntry {
         // An owner repeats a value whose `for` runs. Without an owner, the `for` of a milder limit runs out unseen.
         let age = step.moment.microseconds(since: heard)
         let lasted = step.time.microseconds(since: episode.limitSince ?? alert.through)
-        return context.valueLimits.limits(of: episode.series).contains {
+        return context.valueLimits.limits(of: episode.series, at: step.time).contains {
             !$0.holds(row.value) && age < $0.patience + context.limits.standsFor
                 && ($0.id == (lastBreach ?? episode.finding).limitID || $0.finding(row.value).side != episode.limitSide
                     || (lasted >= $0.patience

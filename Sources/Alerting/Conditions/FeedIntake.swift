@@ -112,7 +112,7 @@ enum FeedIntake {
                 // A milder limit whose `for` has never run out keeps no alarm open. A new sender cannot tell those.
                 let breach = entry.lastBreach ?? (entry.standing == nil ? nil : entry.episode.finding)
                 let isBack = breach?.isBroken(by: metric.value) == false
-                let broken = book.context.valueLimits.limits(of: row.series).filter {
+                let broken = book.context.valueLimits.limits(of: row.series, at: metric.time).filter {
                     !$0.holds(metric.value) && (side == nil || $0.isAbove(metric.value) == (side == .above))
                 }
                 let lasted = metric.time.microseconds(

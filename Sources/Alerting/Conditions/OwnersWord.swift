@@ -176,7 +176,7 @@ struct OwnersWord {
         for line in book.lines.active where line.strand.isInReadings {
             guard let condition = conditions.all[line.series] else { continue }
             for (index, entry) in book.lines[line].enumerated() where !entry.isOver {
-                if isUnwatched(entry.episode, by: condition, book.context) {
+                if isUnwatched(entry.episode, by: condition, book.context, at: step.time) {
                     if !entry.stands(at: step.moment, book.limits) {
                         book.end(entry, at: step.time, because: .unwatched, &step)
                     }
@@ -202,15 +202,16 @@ struct OwnersWord {
         }
     }
 
-    /// Whether the series has ended, or the limit that its last value broke is gone or wider.
-    private func isUnwatched(_ episode: AnomalyEpisode, by condition: SeriesCondition, _ context: AlarmContext) -> Bool
-    {
+    /// Whether the series has ended, or the limit that its last value broke is gone, wider or at rest.
+    private func isUnwatched(
+        _ episode: AnomalyEpisode, by condition: SeriesCondition, _ context: AlarmContext, at time: Instant
+    ) -> Bool {
         guard episode.kind == .anomaly else { return presence(for: episode, condition) == .ended }
         let row = condition.row.metric
         if condition.series == .ended { return true }
         guard episode.isWatchedFault, row.verdict.result == .anomaly, row.verdict.priority != nil else { return false }
         return context.isUnguarded(episode.series)
-            || (condition.breachedSince == nil && context.holdsLimits(condition.row))
+            || (condition.breachedSince == nil && context.holdsLimits(condition.row, at: time))
     }
 
     private func isOver(_ entry: AlertEntry, by condition: SeriesCondition, _ context: AlarmContext) -> Bool {

@@ -13,7 +13,7 @@ package enum AlertBody {
     /// - Parameter present: the series' newest reading.
     package static func bytes(
         of alert: Alert, _ event: AlertDelivery.Event, on occasion: DeliveryPlan.Occasion? = nil,
-        ending: Ending? = nil, present: LatestMetric? = nil, flock: String, node: String,
+        ending: Ending? = nil, present: LatestMetric? = nil, advice: String? = nil, flock: String, node: String,
         names: NameCatalogue = NameCatalogue(), members: Set<DeviceID> = [], also: [Metric] = [],
         publicURL: String? = nil, language: Language = .english
     ) -> [UInt8] {
@@ -61,6 +61,7 @@ package enum AlertBody {
                     $0.member("state", device.metrics[metric]?.states[present.value])
                 }
             }
+            json.member("advice", event.isEnd ? nil : advice)
             json.member("ended_because", event.isEnd ? ending?.name : nil)
             json.member("occasion", occasion?.rawValue)
             guard ending == .accepted, event.isEnd, episode.kind != .system else { return }

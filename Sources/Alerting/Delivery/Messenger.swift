@@ -247,8 +247,8 @@ struct Messenger: Hashable, Sendable {
             of: own.count < alert.members.count ? alert.part(naming: own.sorted()) : alert, event, on: occasion,
             ending: book.context.alarm(of: alert).ending,
             present: occasion == .reminder && alert.episode.kind == .anomaly ? newest[alert.episode.series]?.row : nil,
-            flock: book.context.settings.flock, node: book.context.settings.node, names: book.context.names,
-            members: Set(own),
+            advice: book.context.advice(on: alert), flock: book.context.settings.flock,
+            node: book.context.settings.node, names: book.context.names, members: Set(own),
             also: book.parts.metrics(ledBy: alert, isEnd: event.isEnd), publicURL: book.context.settings.publicURL,
             language: book.context.settings.language)
     }

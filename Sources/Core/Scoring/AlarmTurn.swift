@@ -20,7 +20,7 @@ struct AlarmTurn {
         (self.series, value, last) = (series, reading.value, (time, state.heldValue, state.verdict))
         supposed =
             if state.verdict.priority != nil {
-                Self.breaks(state, models.limits.limits(of: series), at: time) ? .recovered : .unwatched
+                Self.breaks(state, models.limits.limits(of: series), at: time, until: reading) ? .recovered : .unwatched
             } else if models.roles.role(of: series) != .watched {
                 .unwatched
             } else if state.verdict.model == StateWatch.model {
@@ -33,9 +33,7 @@ struct AlarmTurn {
     /// - Parameter faults: Those that the reading has shown so far.
     func record(_ verdict: Verdict, on reading: SeriesState.Arrival, in faults: inout [AnomalyEpisode]) {
         guard verdict.result == .anomaly else {
-            var end = fault(last.value, at: last.time, last.verdict)
-            end = end.with(id: end.id.with("end"), end: nil)
-            end.ending = ending(by: reading.value)
+            let end = fault(last.value, at: last.time, last.verdict).turn(ending(by: reading.value))
             // `SlotCore.Open.settled` decides on the alarm of a whole device.
             if end.ending != .recovered || end.model.name == DevicePanel.model.name { faults.append(end) }
             return
@@ -80,10 +78,13 @@ struct AlarmTurn {
         return isFault
     }
 
-    /// Whether the present limits still find fault with the newest value.
-    private static func breaks(_ state: SeriesState, _ known: [AlarmLimit], at time: Instant) -> Bool {
+    /// Whether the present limits still find fault with the newest value, and would with the next if it were no better.
+    private static func breaks(
+        _ state: SeriesState, _ known: [AlarmLimit], at time: Instant, until next: SeriesState.Arrival
+    ) -> Bool {
         var watch = state.limits
         return watch.take(state.heldValue, at: time, until: time, known, usual: state.usual) != nil
+            && !known.excuse(next.value, at: next.time)
     }
 
     private func fault(_ value: Double, at time: Instant, _ verdict: Verdict) -> AnomalyEpisode {

@@ -6,6 +6,8 @@ import Telemetry
 /// (docs/develop/decisions/0042).
 struct LimitReplay {
     private(set) var faults: [AnomalyEpisode]
+    /// The records of the faults that ended only because their limit began to rest.
+    private(set) var turns: [AnomalyEpisode] = []
     /// The breaches at the mark, and at the last reading.
     private(set) var atMark: LimitWatch
     private(set) var last: LimitWatch
@@ -63,7 +65,7 @@ struct LimitReplay {
 
     /// Lets the last value hold until just before this time.
     mutating func hold(until next: Instant) {
-        guard let newest, last.isBreached else { return }
+        guard let newest, last.isBeyond else { return }
         guard let held = last.hold(newest.value, from: newest.time, until: next, known, usual: state.usual)
         else { return }
         faults.append(state.record(of: reading(at: newest), held))
@@ -89,6 +91,9 @@ struct LimitReplay {
         }
         if endedCount < faults.count, broken == nil || !last.continues(before) {
             if isProof { end(at: point.time) }
+            if !last.isBreached, known.excuse(point.value, at: point.time), let fault = faults.last {
+                turns.append(fault.turn(.unwatched))
+            }
             endedCount = faults.count
         }
         (newest, hasSeenStart) = (point, hasSeenStart || !last.isBreached || (hasSwung && before.isBreached))

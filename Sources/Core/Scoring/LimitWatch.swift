@@ -11,8 +11,15 @@ struct LimitWatch: Hashable, Sendable {
         var isAbove = false
     }
 
+    private struct Dormant: Hashable, Sendable {
+        var breaches: [Breach] = []
+        var until = Instant.distantFuture
+    }
+
     /// At most one breach per limit. Empty for nearly all series.
     private var breaches: [Breach] = []
+    /// The values beyond a limit that does not apply now, and when the first of those limits does again. Neither is saved.
+    @IndirectOptional private var dormant: Dormant?
 
     /// Maximum breaches tracked per series. The most severe are kept.
     static let countMax = 8
@@ -22,6 +29,8 @@ struct LimitWatch: Hashable, Sendable {
     private init(breaches: [Breach]) { self.breaches = breaches }
 
     var isBreached: Bool { !breaches.isEmpty }
+    /// Whether the value is beyond a limit, even if that does not apply now.
+    var isBeyond: Bool { isBreached || _dormant.hasValue }
 
     /// A limit that has been broken for longer than its `for`.
     struct Broken: Hashable, Sendable {
@@ -39,31 +48,57 @@ struct LimitWatch: Hashable, Sendable {
     ///   - until: The time up to which the value has held. A value holds until the next reading.
     ///   - limits: The limits, most severe first.
     ///   - usual: The series' typical level and spread, for limits without explicit hysteresis.
+    ///   - isTimer: Whether the value is the present one, and will be checked again.
     /// - Returns: The most severe broken limit. Of equals, one whose `for` has just run out comes first.
     mutating func take(
-        _ value: Double, at time: Instant, until: Instant, _ limits: [AlarmLimit], usual: (mean: Double, width: Double)
+        _ value: Double, at time: Instant, until: Instant, _ limits: [AlarmLimit], usual: (mean: Double, width: Double),
+        isTimer: Bool = false
     ) -> Broken? {
         var left: [Breach] = []
         var gravest: Broken?
+        let resting = _dormant.hasValue ? dormant.take()?.breaches ?? [] : []
         for limit in limits where left.count < Self.countMax {
             let isAbove = limit.isAbove(value)
             let known = breaches.first { $0.limit == limit.id && ($0.isAbove == isAbove || limit.holds(value)) }
-            var breach = known ?? Breach(limit: limit.id, since: time, isAbove: isAbove)
+            var breach =
+                known ?? resting.first { $0.limit == limit.id && $0.isAbove == isAbove }
+                ?? Breach(limit: limit.id, since: time, isAbove: isAbove)
             if breach.isTold ? limit.isBack(value, fromAbove: breach.isAbove, usual: usual) : limit.holds(value) {
                 continue
             }
+            guard !limit.canRest || confine(&breach, of: limit, to: value, at: time, until: until) else { continue }
             let wasTold = breach.isTold
+            let waits = limit.canRest && limit.rests?.isUndecided(at: isTimer ? .distantFuture : time) == true
             // Late readings may come newest first.
-            if until.microseconds(since: breach.since).magnitude >= limit.patience { breach.isTold = true }
+            if !waits, until.microseconds(since: breach.since).magnitude >= limit.patience { breach.isTold = true }
             let isFurther = !wasTold && gravest?.isNew == false && gravest?.limit.priority == limit.priority
             if breach.isTold, gravest == nil || isFurther {
-                gravest = Broken(limit: limit, since: min(breach.since, time), isNew: !wasTold)
+                gravest = Broken(limit: limit, since: breach.since <= until ? breach.since : time, isNew: !wasTold)
             }
             left.append(breach)
         }
         breaches = left
         if let since = gravest?.since { gravest?.otherSince = left.lazy.map(\.since).filter { $0 < since }.min() }
         return gravest
+    }
+
+    /// Cuts a breach down to the time for which its limit has applied without a rest.
+    /// - Returns: false if nothing is left of it.
+    private mutating func confine(
+        _ breach: inout Breach, of limit: AlarmLimit, to value: Double, at time: Instant, until: Instant
+    ) -> Bool {
+        let times = min(breach.since, until)...max(breach.since, until)
+        guard let rests = limit.rests?.spans(around: times).touching(times), let last = rests.last else { return true }
+        guard !limit.holds(value) else { return false }
+        breach.isTold = false
+        guard let present = rests.first(where: { $0.contains(until) }) else {
+            breach.since = breach.since <= until ? last.upperBound : time
+            return true
+        }
+        breach.since = min(max(breach.since, present.lowerBound), until)
+        let others = dormant ?? Dormant()
+        dormant = Dormant(breaches: others.breaches + [breach], until: min(others.until, present.upperBound))
+        return false
     }
 
     /// The mildest limit that the last value is beyond.
@@ -77,15 +112,23 @@ struct LimitWatch: Hashable, Sendable {
         _ value: Double, from time: Instant, until next: Instant, _ limits: [AlarmLimit],
         usual: (mean: Double, width: Double)
     ) -> Broken? {
-        let until = max(time, next.advanced(byMicroseconds: -1))
-        return take(value, at: time, until: until, limits, usual: usual).flatMap { $0.isNew ? $0 : nil }
+        // A `for` may run out between two rests.
+        let span = time...max(time, next)
+        let starts = limits.flatMap { $0.rests?.spans(around: span).touching(span).map(\.lowerBound) ?? [] }
+        for end in starts.filter({ time < $0 }).sorted() + [next] {
+            let broken = take(value, at: time, until: max(time, end.advanced(byMicroseconds: -1)), limits, usual: usual)
+            if broken?.isNew == true { return broken }
+        }
+        return nil
     }
 
-    /// When the next `for` runs out if the value holds.
+    /// When the next `for` runs out or begins, if the value holds.
     func nextDue(_ limits: [AlarmLimit]) -> Instant? {
-        breaches.lazy.filter { !$0.isTold }.compactMap { breach in
+        let due = breaches.lazy.filter { !$0.isTold }.compactMap { breach in
             limits.first { $0.id == breach.limit }.map { breach.since.advanced(byMicroseconds: $0.patience) }
         }.min()
+        guard _dormant.hasValue, let end = dormant?.until, end < due ?? .distantFuture else { return due }
+        return end
     }
 
     /// Has each breach reported again.
@@ -93,6 +136,7 @@ struct LimitWatch: Hashable, Sendable {
 
     /// Follows a step of the clock, in microseconds.
     mutating func shift(by step: Int64) {
+        dormant = nil
         for index in breaches.indices { breaches[index].since = breaches[index].since.advanced(byMicroseconds: step) }
     }
 }
@@ -205,4 +249,9 @@ extension LimitWatch {
 
 extension [AlarmLimit] {
     package func areBroken(by value: Double) -> Bool { contains { !$0.holds(value) } }
+
+    /// Whether a value is beyond a limit that does not apply at its time.
+    func excuse(_ value: Double, at time: Instant) -> Bool {
+        contains { $0.canRest && !$0.holds(value) && !$0.applies(at: time) }
+    }
 }

@@ -80,13 +80,13 @@ extension SeriesState {
         let known = index.limits(of: series)
         if !known.isEmpty { followTrend(reading, known) }
         if !known.isEmpty, !reading.isHistory { suspectGap(before: reading) }
-        guard !known.isEmpty || limits.isBreached else { return nil }
+        guard !known.isEmpty || limits.isBeyond else { return nil }
         let before = limits
         var broken = limits.take(reading.value, at: reading.time, until: reading.time, known, usual: usual)
         // History raises no alarm, so what it broke is news with the first live reading.
         if verdict.isLate { broken?.isNew = true }
         guard !reading.isHistory else { return broken }
-        if let time, !verdict.isLate, before.isBreached,
+        if let time, !verdict.isLate, before.isBeyond,
             let fault = fault(holding: held, from: time, until: reading.time, in: series, before, known),
             broken.map({ $0.limit.priority < fault.finding.priority ?? .low }) ?? true
         {
@@ -173,7 +173,7 @@ extension SeriesState {
             byMicroseconds: waited < Self.backlogGrace ? 0 : heldFor)
         let (before, value) = (limits, heldValue(after: waited))
         var watched = Watched()
-        let broken = limits.take(value, at: time, until: until, known, usual: usual)
+        let broken = limits.take(value, at: time, until: until, known, usual: usual, isTimer: true)
         // A saved verdict has no finding.
         if isAwaited, let broken, verdict.result == .anomaly, verdict.model == broken.limit.model,
             verdict.finding == nil
@@ -206,6 +206,16 @@ extension AnomalyEpisode {
     init(_ broken: LimitWatch.Broken, in series: Series, _ value: Double, at time: Instant, _ verdict: Verdict) {
         self.init(in: series, value, at: time, verdict)
         (limitSince, otherSince) = (broken.since, broken.otherSince)
+    }
+
+    /// The turn that says why the alarm of this reading ends.
+    func turn(_ why: Ending) -> AnomalyEpisode {
+        var turn = AnomalyEpisode(
+            id: AlertID.anomaly(of: series, from: start).with("end"), kind: .anomaly, series: series, start: start,
+            peak: start,
+            end: nil, score: score, value: value, finding: finding, model: model)
+        turn.ending = why
+        return turn
     }
 
     init(in series: Series, _ value: Double, at time: Instant, _ verdict: Verdict) {

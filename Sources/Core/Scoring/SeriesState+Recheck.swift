@@ -134,6 +134,6 @@ extension SeriesState {
         span.adopted = span.adopted.filter { replay.atMark.runs.contains($0) || replay.last.runs.contains($0) }
         if isDone, span.isBeforeStep { unsaved.noteNews() }
         keepVigil { $0.rechecks.replaceSubrange(0...0, with: isDone ? [] : [span]) }
-        return faults + lasting
+        return faults + lasting + (faults.isEmpty ? [] : replay.turns)
     }
 }

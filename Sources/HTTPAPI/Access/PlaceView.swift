@@ -207,16 +207,23 @@ final class PlaceView: NodeStandIn {
         let all = try await node.catalogue.limits()
         var (index, reaching) = (SelectorIndex<String>(), Set<String>())
         for limit in all {
-            index.add(limit.id, for: Selector(devices: [limit.devices], places: limit.place.map { [Place($0)] }))
+            index.add(
+                limit.id,
+                for: Selector(
+                    devices: [limit.devices], places: limit.place.map { [Place($0)] }, kind: limit.selector.kind))
         }
-        for (device, place) in own {
-            index.forEach(covering: Metric(unchecked: ""), of: .init(device, in: place)) { reaching.insert($0) }
+        for device in own.keys {
+            index.forEach(covering: Metric(unchecked: ""), of: node.names.subject(device)) { reaching.insert($0) }
         }
         return all.filter { limit in limit.device(fittings).map { own[$0] != nil } ?? reaching.contains(limit.id) }
     }
 
-    /// Whether a limit can concern no device of another place.
-    func owns(_ limit: AlarmLimit) -> Bool { has(limit.home(in: node.names)) }
+    /// Whether a limit can concern no device of another place, and would show nothing of one.
+    func owns(_ limit: AlarmLimit, in names: NameCatalogue? = nil) -> Bool {
+        let names = names ?? node.names
+        return has(limit.home(in: names))
+            && limit.clauses.circumstance?.today(names.fittings).device.map { has(names.places[$0]) } ?? true
+    }
 
     /// Whether a change concerns only these places' devices, and moves none out of them.
     func owns(_ change: NameChange) -> Bool {

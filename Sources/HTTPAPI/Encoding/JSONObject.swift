@@ -1,6 +1,7 @@
 import Foundation
 import HTTPServer
 import NIOCore
+import Ports
 import Telemetry
 
 /// A small JSON object from a request. Unknown members are errors, so that a typo is not silently ignored.
@@ -111,4 +112,22 @@ struct JSONObject {
     static func bad(_ name: String, _ reason: String) -> Problem {
         .badRequest("`\(name)` \(reason)", items: [Problem.Item(index: nil, field: name, reason: reason)])
     }
+}
+
+extension JSONObject: WrittenObject {
+    func words(_ name: String) throws(Problem) -> [String]? {
+        guard let value = members[name] else { return nil }
+        guard let words = value as? [String] ?? (value as? String).map({ [$0] }) else {
+            throw Self.bad(name, "must be a list of strings")
+        }
+        return words
+    }
+
+    func object(_ name: String, of members: [String]) throws(Problem) -> JSONObject? {
+        let object = try object(name)
+        try object?.allow(members)
+        return object
+    }
+
+    func fault(in name: String, _ reason: String) -> Problem { Self.bad(name, reason) }
 }

@@ -14,9 +14,9 @@ extension Handlers {
         var filter = try NameFilter(try call.query(), names: names)
         if try call.wantsCSV() {
             let devices = try await knownAndNamed(names).sorted { $0.key < $1.key }
-            return Answer(csv: NameSheet.headings) { csv in
+            return Answer(csv: NameRows(names).headings) { csv in
                 for (device, metrics) in devices where filter?.accepts(device, metrics) ?? true {
-                    csv.writeSheetRows(of: device, names[device], metrics: metrics.sorted())
+                    NameRows(names).write(device, metrics: metrics.sorted(), to: &csv)
                 }
             }
         }

@@ -142,6 +142,18 @@ struct ReportJSON {
                     $0.member("worst", one.worst)
                 }
             }
+            json.key("rests")
+            json.array(line.rests(until: report.made)) { json, rest in
+                json.object { json in
+                    json.member("limit", rest.limit.id)
+                    json.member("seconds", Double(rest.spans.length) / 1e6)
+                    json.member("count", Double(rest.spans.all.count))
+                    json.key("spans")
+                    json.array(rest.spans.all.prefix(Course.gapsMax)) { json, span in
+                        json.object { $0.writeEnds(of: span) }
+                    }
+                }
+            }
         }
     }
 }

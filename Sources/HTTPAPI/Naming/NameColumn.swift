@@ -5,7 +5,7 @@ import Telemetry
 
 /// A column of the sheet of names.
 enum NameColumn: Hashable {
-    case device, deviceName, place, labels, type, typeName, unit
+    case device, deviceName, place, kind, labels, type, typeName, unit
     /// A bare `name`, which the other columns explain.
     case name
     case label(LabelKey)
@@ -15,6 +15,7 @@ enum NameColumn: Hashable {
         (.name, ["name", "displayname", "friendlyname"]),
         (.deviceName, ["devicename"]),
         (.place, ["place", "location", "area", "room"]),
+        (.kind, ["kind", "equipmentkind", "equipmenttype"]),
         (.labels, ["labels", "tags"]),
         (.type, ["type", "metric", "metrictype", "metricid", "measurement"]),
         (.typeName, ["typename", "metricname", "measurementname"]),

@@ -5,7 +5,7 @@ import Telemetry
 
 /// Reads a JSON merge patch (RFC 7396) of a device or a metric into a change of names.
 struct NamePatch {
-    static let deviceMembers = ["name", "place", "labels"]
+    static let deviceMembers = ["name", "place", "kind", "labels"]
     static let metricMembers = ["name", "unit", "role", "valid", "formula", "holds_for", "measures"]
 
     private let patch: JSONObject
@@ -13,7 +13,7 @@ struct NamePatch {
     init(_ patch: JSONObject) { self.patch = patch }
 
     func add(to change: inout NameChange, of device: DeviceID) throws(Problem) {
-        var fields = [("name", NameField.name), ("place", .place)]
+        var fields = [("name", NameField.name), ("place", .place), ("kind", .kind)]
         var values = try Self.values(of: fields, in: patch)
         if patch.isRemoval("labels") {
             change.relabelled.insert(device)

@@ -75,6 +75,7 @@ struct NameSheet {
             case .device, .type: break
             case .name where type.isEmpty, .deviceName: set(.name, of: device, to: text, row, column)
             case .place: set(.place, of: device, to: text, row, column)
+            case .kind: set(.kind, of: device, to: text, row, column)
             case .label(let key): set(.label(key), of: device, to: text, row, column)
             case .labels: setLabels(of: device, to: text, row)
             case .name where columns[.deviceName] == nil && texts.contains { $0.column != .name && $0.column != .unit }:
@@ -129,16 +130,24 @@ struct NameSheet {
     }
 }
 
-extension CSVWriter {
-    /// Writes a device's rows of the sheet, one for each metric. Only the first has the device's own names, so that a
-    /// person changes them in one place.
-    mutating func writeSheetRows(of device: DeviceID, _ names: DeviceNames, metrics: [Metric]) {
-        var own = [NameCell.cell(of: names.name), NameCell.cell(of: names.place), LabelText.text(of: names)]
-        if metrics.isEmpty { row([device.text] + own + ["", "", ""]) }
+/// The sheet of all names. It has the column `kind` once a device has one.
+struct NameRows {
+    private let names: NameCatalogue
+
+    init(_ names: NameCatalogue) { self.names = names }
+
+    var headings: [String] { NameSheet.headings + (names.kinds.isEmpty ? [] : ["kind"]) }
+
+    /// Writes one row for each metric. Only the first has the device's own names, so that a person changes them in one place.
+    func write(_ device: DeviceID, metrics: [Metric], to csv: inout CSVWriter) {
+        let named = names[device]
+        var own = [NameCell.cell(of: named.name), NameCell.cell(of: named.place), LabelText.text(of: named)]
+        var kind = names.kinds.isEmpty ? [] : [NameCell.cell(of: named.kind)]
+        if metrics.isEmpty { csv.row([device.text] + own + ["", "", ""] + kind) }
         for metric in metrics {
-            let named = names.metrics[metric]
-            row([device.text] + own + [metric.text, NameCell.cell(of: named?.name), NameCell.cell(of: named?.unit)])
-            own = ["", "", ""]
+            let texts = [named.metrics[metric]?.name, named.metrics[metric]?.unit].map(NameCell.cell)
+            csv.row([device.text] + own + [metric.text] + texts + kind)
+            (own, kind) = (["", "", ""], kind.map { _ in "" })
         }
     }
 }

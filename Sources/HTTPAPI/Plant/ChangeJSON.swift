@@ -52,7 +52,9 @@ extension JSONWriter {
             let text = setting.members.first?.text ?? ""
             return text.isEmpty ? null() : value(text)
         }
-        if key.kind == AlarmLimit.kind, let limit = AlarmLimit(key, setting) { return write(limit, covers: nil) }
+        if key.kind == AlarmLimit.kind, let limit = AlarmLimit(key, setting) {
+            return LimitJSON(limit).write(to: &self)
+        }
         let members = Dictionary(grouping: setting.members.filter { !Self.hidden.contains($0.name) }, by: \.name)
         object { json in
             for (name, own) in members.sorted(by: { $0.key < $1.key }) {

@@ -38,6 +38,6 @@ struct ChangeOutcome {
             json.array(keys) { json, key in json.object { key.writeMembers(to: &$0) } }
         }
         json.key("restated")
-        json.array(restated) { $0.write($1, covers: nil) }
+        json.array(restated) { LimitJSON($1).write(to: &$0) }
     }
 }

@@ -129,7 +129,7 @@ extension PlaceView {
             switch key.kind {
             case NameEntry.kind:
                 NameEntry(key, value).map { has(places[$0.device]) && allows($0.field, $0.value) } ?? false
-            case AlarmLimit.kind: AlarmLimit(key, value).map { has($0.home(in: plant.names)) } ?? true
+            case AlarmLimit.kind: AlarmLimit(key, value).map { owns($0, in: plant.names) } ?? true
             case FittingRecord.kind:
                 FittingRecord(key, value).map { has(places[$0.fitting.old]) || has(places[$0.fitting.new]) } ?? false
             case Work.kind: Work(key, value).map { owns($0.entry) } ?? true

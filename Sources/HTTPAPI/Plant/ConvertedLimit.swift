@@ -15,7 +15,7 @@ struct ConvertedLimit {
         // People edit a limit as it is shown, which may be for a later sensor than the one that it names.
         let shown = covered.keys.compactMap(plant.limit).map { plant.today($0) }
         var index = LimitIndex(shown, places: plant.limitIndex.places)
-        index.fittings = plant.limitIndex.fittings
+        (index.fittings, index.kinds) = (plant.limitIndex.fittings, plant.limitIndex.kinds)
         var found: [String: [Self]] = [:]
         for metric in Set(covered.values.joined()).sorted() {
             let series = Series(device: device, metric: metric)

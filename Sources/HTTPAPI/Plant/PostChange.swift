@@ -47,7 +47,7 @@ struct PostChange {
             "\($0) keeps its name and place, because the file has those from before a replacement"
         }
         let limits = wanted.settings.limits.keys.sorted().compactMap(draft.plant.limit)
-        let covers = await handlers.covers(of: limits, in: draft.plant)
+        let covers = await LimitRoutes(handlers: handlers).covers(of: limits, in: draft.plant)
         wanted.warnings += limits.filter { covers[$0.id] == nil }.map { "\($0.id): \(AlarmLimit.idleWarning)" }
         let converted = draft.plant.conversionWarnings
         wanted.warnings += limits.compactMap { limit in converted[limit.id].map { "\(limit.id): \($0)" } }

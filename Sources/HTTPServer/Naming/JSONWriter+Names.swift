@@ -14,9 +14,12 @@ extension JSONWriter {
         }
     }
 
-    package mutating func writeMembers(of names: DeviceNames, nameKey: StaticString = "name") {
+    package mutating func writeMembers(
+        of names: DeviceNames, nameKey: StaticString = "name", kindKey: StaticString = "kind"
+    ) {
         member(nameKey, names.name)
         member("place", names.place)
+        member(kindKey, names.kind)
         write(labelsOf: names)
     }
 
@@ -65,7 +68,7 @@ extension JSONWriter {
 
     /// The names of both device and metric, for an object about one series.
     package mutating func writeSeriesNames(_ names: DeviceNames, _ metric: Metric) {
-        writeMembers(of: names, nameKey: "device_name")
+        writeMembers(of: names, nameKey: "device_name", kindKey: "device_kind")
         writeMembers(of: metric, in: names, nameKey: "type_name")
     }
 }

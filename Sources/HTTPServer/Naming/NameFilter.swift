@@ -1,7 +1,7 @@
 package import Ports
 package import Telemetry
 
-/// The query parameters `place`, `label` and `q`, which select devices and series by their names.
+/// The query parameters `place`, `device_kind`, `label` and `q`, which select devices and series by their names.
 package struct NameFilter: Sendable {
     private let names: NameCatalogue
     private let selector: Selector
@@ -22,7 +22,9 @@ package struct NameFilter: Sendable {
             guard let pair = LabelText.pair(text) else { throw .badParameter("label", "must be key=value, or a key") }
             labels = [pair.key: pair.value]
         }
-        selector = Selector(places: given("place").map { [Place($0)] }, labels: labels)
+        selector = Selector(
+            places: given("place").map { [Place($0)] }, kind: given("device_kind").map(EquipmentKind.init),
+            labels: labels)
         if selector == Selector(), words.isEmpty { return nil }
         guard names.isKnown else { throw .namesUnread }
     }
@@ -43,7 +45,7 @@ package struct NameFilter: Sendable {
         guard selector.covers(names.subject(device)) else { return }
         let own = names[device]
         var missing: UInt64 = (1 << words.count) - 1
-        for text in [device.text, own.name, own.place] { strike(text, from: &missing) }
+        for text in [device.text, own.name, own.place, own.kind] { strike(text, from: &missing) }
         for (key, value) in own.labels { strike("\(key)=\(value)", from: &missing) }
         guard missing != 0 else {
             found.devices.insert(device)

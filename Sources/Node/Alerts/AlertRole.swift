@@ -20,6 +20,7 @@ struct AlertRole {
     let feed: any FeedService
     let flockStatus: FlockStatus
     let comparisons: Comparisons
+    let situation: SituationBoard
     let bulletins: BulletinWriter
     let deliveries: Deliveries
     let logger: Logger
@@ -43,7 +44,7 @@ struct AlertRole {
                     note: { works in board.state.withLock { $0.workedAt = works ? clock.moment : nil } },
                     activeDevices: { await flockStatus.devicesOfFlock() }, subscribe: { feed.subscribe($0) },
                     plant: plantKeeper, link: { deliveries.link(for: $0) },
-                    audience: { audience.present }, desk: desk),
+                    audience: { audience.present }, desk: desk, situation: { situation.present }),
                 seed: random.next(), logger: logger)
             await alerts.run()
             return

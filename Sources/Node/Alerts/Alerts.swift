@@ -38,6 +38,7 @@ actor Alerts {
         var link: @Sendable (AlertDelivery) -> String?
         var audience: @Sendable () -> Audience
         var desk: AlarmDesk
+        var situation: @Sendable () -> Situation = { Situation() }
     }
 
     private enum Order: Sendable {
@@ -201,7 +202,7 @@ actor Alerts {
 
     private func step(_ event: AlertCore.Event) {
         let plant = node.plant.plant
-        if plant.isKnown { (core.names, core.valueLimits) = (plant.names, plant.limitIndex) }
+        if plant.isKnown { (core.names, core.valueLimits) = (plant.names, plant.limitIndex.in(node.situation())) }
         for effect in core.handle(event, now: node.clock.moment, at: node.clock.instant) {
             switch effect {
             case .look(let request): ordersInput.yield(.look(request))

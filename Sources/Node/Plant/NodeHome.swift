@@ -69,7 +69,8 @@ final class NodeHome: PlantHome {
             guard plant.isKnown else { return }
             let hasOtherEnds = scoring.names.endedFormulas != plant.names.endedFormulas
             scoring.use(plant.names)
-            if scoring.models.limits != plant.limitIndex || devices?.isEmpty == false || hasOtherEnds {
+            let limits = plant.limitIndex.in(scoring.models.limits.situation)
+            if scoring.models.limits != limits || devices?.isEmpty == false || hasOtherEnds {
                 scoring.use(plant.limitIndex, changedIn: slots)
             }
         }

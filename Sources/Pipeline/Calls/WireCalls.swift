@@ -36,6 +36,7 @@ extension Scoring: WireActor {
             WireCall(19, "outlook") { _ = try await $0.outlook(ForecastCall(page: 0)) },
             WireCall(20, "strays") { _ = try await $0.strays(WithFindings(PeerAlarms(.family, []))) },
             WireCall(21, "conditions") { _ = try await $0.conditions(ConditionCall([])) },
+            WireCall(22, "cueNews") { _ = try await $0.cueNews(LiveCall(cursor: nil)) },
         ]
     }
 }

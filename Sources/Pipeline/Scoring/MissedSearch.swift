@@ -30,6 +30,15 @@ package struct MissedSearch {
         }
     }
 
+    /// Compares a few quiet series with the store, and scores the readings that their states have missed.
+    package static func catchUp(on owner: isolated Scoring) async {
+        for _ in 0..<FaultLog.comparedMax where owner.store.isReachable {
+            guard let series = owner.faults.queue.popFirst(), let after = owner.faults.quiet.removeValue(forKey: series)
+            else { return }
+            _ = try? await compare(series, after: after, on: owner)
+        }
+    }
+
     /// What the store fails to give holds up nothing else, and comes up again in the next round.
     /// - Returns: The pause that should follow a round.
     @discardableResult mutating func look(on owner: isolated Scoring, isRound: Bool = true) async -> Int64 {

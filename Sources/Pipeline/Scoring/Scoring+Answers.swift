@@ -102,6 +102,10 @@ extension Scoring {
         ConditionReply(SeriesConditions(of: call.series, names, at: clock.instant) { slot(of: $0) })
     }
 
+    package distributed func cueNews(_ call: LiveCall) async throws -> CueReply {
+        CueReply(cues.reports(since: call.cursor ?? 0, countMax: CueReply.countMax))
+    }
+
     package distributed func news(_ call: LiveCall) async throws -> LiveNews {
         LiveNews(try await changes(call), turns: feed.turns(since: call.cursor))
     }

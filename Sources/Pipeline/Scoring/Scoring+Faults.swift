@@ -28,7 +28,7 @@ package struct FaultLog {
 /// Passes on the faults that the slots find.
 extension Scoring {
     package func use(_ limits: LimitIndex, changedIn changed: [Slot]) {
-        models.limits = limits
+        cues.use(limits, in: &models, at: clock.instant)
         for slot in changed { slots[Int(slot.number)].checkLimitsAgain() }
     }
 
@@ -58,15 +58,5 @@ extension Scoring {
         let part = Array(faults.faults.prefix(FaultLog.toldMax))
         guard (try? await store.note(faults: part)) != nil else { return }
         faults.faults.removeFirst(part.count)
-    }
-
-    /// Compares a few quiet series with the store, and scores the readings that their states have missed.
-    package func catchUp() async {
-        for _ in 0..<FaultLog.comparedMax where store.isReachable {
-            guard let series = faults.queue.popFirst(), let after = faults.quiet.removeValue(forKey: series) else {
-                return
-            }
-            _ = try? await MissedSearch.compare(series, after: after, on: self)
-        }
     }
 }

@@ -11,6 +11,7 @@ extension Scoring {
         if let closed = call.parts.first(where: { slots[Int($0.slot.number)].series == nil }) {
             throw ScoringError.overloaded(closed.slot)
         }
+        CueRounds.take(call, on: self)
         show(standing: lookout.take(call, names, models, now: clock.moment) { slot(of: $0) })
     }
 

@@ -70,7 +70,7 @@ extension Scoring {
         await withCheckedContinuation { openWaiters.append($0) }
     }
 
-    private var isWarming: Bool {
+    var isWarming: Bool {
         slots.contains { if case .warming = $0.state { true } else { false } }
     }
 

@@ -65,6 +65,7 @@ package distributed actor Scoring {
     package internal(set) var names = NameCatalogue()
     package var deriving = Deriving()
     var lookout = Lookout()
+    var cues = CueWatch()
     var families = PeerWatch(.family)
     var labelled = PeerWatch(.labelled)
     /// Increases with every event that may change the result of `latest`.
@@ -111,6 +112,7 @@ package distributed actor Scoring {
     func judge(_ call: ScoreCall) async throws -> ScoreAnswer {
         var call = call
         call.arrivedAt = clock.instant
+        CueRounds.take(call, on: self)
         ticketsCount &+= 1
         let ticket = SlotCore.Ticket(ticketsCount)
         defer { pending[ticket] = nil }

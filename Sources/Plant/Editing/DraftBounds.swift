@@ -10,7 +10,10 @@ extension PlantDraft {
 
     /// The last step of every change.
     package mutating func finish() throws(PlantRefusal) {
-        if author != nil { try checkCounts() }
+        if author != nil {
+            try checkCounts()
+            try checkClauses()
+        }
         if isFromFile { try checkFormerPaths() }
         fitLimits()
     }
@@ -40,6 +43,19 @@ extension PlantDraft {
         }
         for device in Set(labels.map { DeviceID(unchecked: $0.subject) }) {
             try check("labels on one device", NameLimits.labelsMax) { $0.names[device].labels.count }
+        }
+    }
+
+    private func checkClauses() throws(PlantRefusal) {
+        for limit in ownKeys.filter({ $0.kind == AlarmLimit.kind }).sorted().compactMap({ plant.limit($0.subject) }) {
+            guard !hasOlderNodes || limit.clauses.isEmpty else {
+                throw .conflict("nodes of 0.3 know only the bounds of a limit: upgrade all nodes first")
+            }
+            guard plant.originals(of: limit).count <= PlantState.exceptionsDepthMax else {
+                throw .conflict(
+                    "\(limit.id) would be an exception to itself, or to over \(PlantState.exceptionsDepthMax) limits in a row: change `instead_of`"
+                )
+            }
         }
     }
 

@@ -145,6 +145,11 @@ package struct FittingCourse {
         let kept = draft.plant.limitsByID.values.filter {
             draft.plant.names.fittings.carrier(of: $0)?.key == record.key
         }
+        // From now on the id means the sensor itself, but a circumstance means the equipment.
+        for limit in draft.plant.limitIndex.circumstantial.values
+        where limit.clauses.circumstance?.device == fitting.old {
+            draft.follow([limit.key: limit.following(draft.plant.names.fittings).factValue])
+        }
         (record.fitting.keptLimits, record.fitting.reused) = (Set(kept.map(\.id)), time)
     }
 

@@ -137,7 +137,7 @@ extension PlantState {
             else { break }
             limit = next
         }
-        return limit
+        return limit.following(names.fittings)
     }
 
     /// A mute, and what it amounts to for the sensors that have replaced its own. A spare's mute stays on the shelf.
@@ -187,6 +187,14 @@ extension AlarmLimit {
     /// The place outside of which the limit can cover nothing, also after a replacement.
     package func home(in names: NameCatalogue) -> Place? {
         if let device = device(names.fittings) { names.places[device] } else { home(names.places) }
+    }
+
+    /// The limit with the sensor that shows its circumstance today.
+    func following(_ fittings: Fittings) -> AlarmLimit {
+        guard clauses.circumstance?.device != nil else { return self }
+        var own = clauses
+        own.circumstance = own.circumstance?.today(fittings)
+        return with(own)
     }
 
     /// The limit for the other sensor of a fitting; nil if one limit cannot say the same there.

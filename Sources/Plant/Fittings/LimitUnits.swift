@@ -49,7 +49,7 @@ struct LimitUnits {
         let (selector, names) = (limit.selector, plant.names)
         var units: Set<String> = []
         for (device, own) in names.devices
-        where selector.covers(Selector.Subject(device, in: names.places[device]))
+        where selector.covers(names.subject(device))
             && names.fittings.exit(of: device) == nil
         {
             if own.metrics.isEmpty { units.insert("") }
@@ -87,7 +87,8 @@ extension PlantDraft {
         let (keys, fittings) = (keys, plant.names.fittings)
         let limits = keys.filter { $0.kind == AlarmLimit.kind }.compactMap { plant.limit($0.subject) }
         let devices =
-            keys.filter { $0.field == "place" }.map { DeviceID(unchecked: $0.subject) } + limits.compactMap(\.device)
+            keys.filter { $0.field == "place" || $0.field == "kind" }.map { DeviceID(unchecked: $0.subject) }
+            + limits.compactMap(\.device)
         let concerned =
             limits.contains { $0.device == nil }
             ? Array(plant.fittingRecords.values.joined())

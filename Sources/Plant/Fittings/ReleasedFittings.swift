@@ -48,23 +48,34 @@ package enum ReleasedFittings {
         return Dictionary(entries.prefix(fitting.reused == nil ? 2 : 1).map { ($0.key, $0.factValue) }) { $1 }
     }
 
-    /// Keeps a copy of each limit that guards a series only through a fitting, as far as 0.3 has room for it.
+    /// Keeps a copy of each limit that guards a series only through a fitting or a kind, as far as 0.3 has room for it.
     package static func copyLimits(in draft: inout PlantDraft) {
         let plant = draft.plant
         let room = max(0, PlantDraft.olderLimitsMax - plant.limitsByID.count)
         var copies: [FactKey: FactValue] = [:]
+        func copy(_ limit: AlarmLimit, for series: Series) {
+            var hash = FNV1a()
+            for text in [limit.id, series.device.text, series.metric.text] { hash.combine(text.utf8) }
+            let id = "\(limit.id.prefix(AlarmLimit.idBytesMax - hash.text.count - 1))-\(hash.text)"
+            guard plant.limit(id) == nil else { return }
+            let copy = limit.converted(nil, for: series, id: id).with(LimitClauses())
+            copies[copy.key] = FactValue(copy.factValue.members.map { ($0.name, $0.text) } + [(original, limit.id)])
+        }
         for record in plant.fittingRecords.values.joined() where room > 0 && record.withdrawal == nil {
             for metric in record.fitting.matches.all.compactMap(\.new) {
                 let series = Series(device: record.fitting.new, metric: metric)
                 let spelled = plant.limitIndex.spelled(for: series, at: series.device)
-                for limit in plant.limitIndex.limits(of: series) where !spelled.contains(limit) {
-                    var hash = FNV1a()
-                    for text in [limit.id, series.device.text, metric.text] { hash.combine(text.utf8) }
-                    let id = "\(limit.id.prefix(AlarmLimit.idBytesMax - hash.text.count - 1))-\(hash.text)"
-                    guard plant.limit(id) == nil else { continue }
-                    let copy = limit.converted(nil, for: series, id: id)
-                    copies[copy.key] = FactValue(
-                        copy.factValue.members.map { ($0.name, $0.text) } + [(original, limit.id)])
+                for limit in plant.limitIndex.limits(of: series)
+                where !spelled.contains(where: { $0.factValue == limit.factValue }) {
+                    copy(limit, for: series)
+                }
+            }
+        }
+        let metrics = Set(plant.limitsByID.values.filter { $0.clauses.kind != nil }.map(\.metric)).sorted()
+        for device in metrics.isEmpty ? [] : plant.names.kinds.keys.sorted() where copies.count < room {
+            for series in metrics.map({ Series(device: device, metric: $0) }) {
+                for limit in plant.limitIndex.limits(of: series) where limit.clauses.kind != nil {
+                    copy(limit, for: series)
                 }
             }
         }

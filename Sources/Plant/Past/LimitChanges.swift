@@ -34,7 +34,7 @@ package struct LimitChanges {
         let own = posting.span.clamped(to: span)
         let all = past.limits(of: posting)
         everCovering.formUnion(all.map(\.written))
-        let limits = all.filter { $0.dated.spans.contains { $0.overlaps(own) } }
+        let limits = all.filter { $0.dated.spans.all.contains { $0.overlaps(own) } }
         covering.formUnion(limits.map(\.written))
         devices.insert(posting.series.device)
         return limits.map(\.dated)

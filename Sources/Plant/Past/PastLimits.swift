@@ -63,6 +63,11 @@ package struct PastLimits: Sendable {
             .reversed()
     }
 
+    /// The devices that have ever been named in a circumstance, and those that they replace or are replaced by.
+    package var cueDevices: Set<DeviceID> {
+        Set(Set(versions.compactMap(\.limit.clauses.circumstance?.device)).flatMap(fittings.relatives))
+    }
+
     /// A limit that is set again for a reused sensor means its new place, even in the same words. An undo gives it back.
     private static func turns(in changes: [PlantChange]) -> [String: [Turn]] {
         var turns: [String: [Turn]] = [:]
@@ -91,12 +96,17 @@ package struct PastLimits: Sendable {
             .sorted { ($0.value.span.lowerBound, $0.key) < ($1.value.span.lowerBound, $1.key) }
         guard let first = found.first?.value.span.lowerBound else { return [] }
         var ids: Set<String> = []
-        return found.map { number, own in
+        let all = found.map { number, own in
             let (limit, (held, span)) = (versions[number].limit, own)
             let isFirst =
                 ids.insert(limit.id).inserted && !unlisted.contains(number) && first < posting.settled.upperBound
                 && span.lowerBound.microseconds(since: first) <= Self.sitting
-            return (written: limit, dated: DatedLimit(held, in: (isFirst ? [.distantPast..<first] : []) + [span]))
+            return (written: limit, held: held, spans: (isFirst ? [.distantPast..<first] : []) + [span])
+        }
+        let exceptions = Dictionary(grouping: all, by: \.written.clauses.insteadOf)
+        return all.map { written, held, spans in
+            let displaced = TimeSpans(exceptions[written.id, default: []].flatMap(\.spans))
+            return (written: written, dated: DatedLimit(held, in: TimeSpans(spans).subtracting(displaced).all))
         }.sorted { ($1.written.priority, $0.written.id) < ($0.written.priority, $1.written.id) }
     }
 
@@ -109,7 +119,8 @@ package struct PastLimits: Sendable {
                 fitting.entered..<max(fitting.entered, record.withdrawal?.at ?? fitting.takenOver ?? .distantFuture)
             guard let metric = match.new, stood.overlaps(posting.span) else { continue }
             let hasServed = fittings[fitting.new].contains { $0.entered < fitting.entered }
-            index.forEach(covering: metric, of: .init(fitting.new, in: Place(posting.home.path))) { number in
+            index.forEach(covering: metric, of: .init(fitting.new, in: Place(posting.home.path), of: posting.kind)) {
+                number in
                 let (limit, span) = versions[number]
                 guard limit.device != nil, span.overlaps(stood), !hasServed || fitting.entered < span.lowerBound,
                     !fitting.ownLimits.contains(limit.id)
@@ -134,7 +145,7 @@ package struct PastLimits: Sendable {
         var found: [Int: Version] = [:]
         for one in sensors {
             for area in posting.home.areas {
-                index.forEach(covering: one.metric, of: .init(one.device, in: area)) {
+                index.forEach(covering: one.metric, of: .init(one.device, in: area, of: posting.kind)) {
                     if Place(versions[$0].limit.place ?? "") == area { found[$0] = versions[$0] }
                 }
             }
@@ -144,6 +155,7 @@ package struct PastLimits: Sendable {
         for (number, (limit, span)) in found {
             var then = LimitIndex([limit])
             then.places[series.device] = Place(limit.place ?? posting.home.path)
+            then.kinds[series.device] = posting.kind
             for var fitting in known {
                 fitting.keptLimits = wasKept(limit.id, by: fitting, at: span.lowerBound) ? [limit.id] : []
                 then.fittings.add(fitting)

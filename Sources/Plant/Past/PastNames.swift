@@ -117,7 +117,7 @@ extension NameField {
 
     var decidesLog: Bool {
         switch self {
-        case .place, .unit, .valid, .holdsFor, .measures: true
+        case .place, .kind, .unit, .valid, .holdsFor, .measures: true
         default: false
         }
     }

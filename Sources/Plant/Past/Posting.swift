@@ -13,7 +13,7 @@ package struct Posting: Sendable {
     package let series: Series
     package let span: Range<Instant>
     package let home: Home
-    /// Since when its place and unit are the same, and until when its place is.
+    /// Since when its place and unit are the same, and until when its place and kind are.
     package let settled: Range<Instant>
     let fitting: Fitting?
     /// The settings of this time also count before it, since a fitting may be entered long after it was done.
@@ -33,6 +33,13 @@ package struct Posting: Sendable {
         }
     }
 
+    /// Whether the sensor measured what it does today, and in the same unit.
+    package func isCurrent(_ fittings: Fittings) -> Bool {
+        fitting?.key == fittings.opening(of: series.device)?.key && unitSpan.upperBound == .distantFuture
+    }
+
+    var kind: EquipmentKind? { text(.kind, at: span.lowerBound).map(EquipmentKind.init) }
+
     /// The settings of the series and its device. An empty text stands for none.
     package func entries(at time: Instant) -> [NameEntry] {
         timelines.keys.map { NameEntry(series.device, $0, text($0, at: time) ?? "") }
@@ -49,7 +56,7 @@ package struct Posting: Sendable {
         first: (Series, Range<Instant>) async throws(Failure) -> Instant?
     ) async throws(Failure) -> [Posting] {
         let metric = series.metric
-        let parting: [NameField] = [.place, .unit(metric), .holdsFor(metric), .measures(metric)]
+        let parting: [NameField] = [.place, .unit(metric), .holdsFor(metric), .measures(metric), .kind]
         let fields = parting + [.name, .metricName(metric), .valid(metric), .role(metric)]
         let timelines = Dictionary(uniqueKeysWithValues: fields.map { ($0, past.timeline($0, of: series.device)) })
         let homes = past.homes(of: series.device)
@@ -60,7 +67,7 @@ package struct Posting: Sendable {
                 let inner = times.filter { $0 > namedAt && service.span.contains($0) }
                 return Set(inner + [service.span.lowerBound, service.span.upperBound]).sorted()
             }
-            let (starts, ends) = (edges(of: parting[..<2]), edges(of: [], and: homes.steps.map(\.from)))
+            let (starts, ends) = (edges(of: parting[..<2]), edges(of: [.kind], and: homes.steps.map(\.from)))
             let all = edges(of: parting[...], and: ends)
             return zip(all, all.dropFirst()).map { from, to in
                 Posting(
@@ -70,6 +77,25 @@ package struct Posting: Sendable {
                     fitting: service.fitting, namedAt: namedAt, timelines: timelines)
             }
         }
+    }
+
+    /// The postings of all sensors that have shown a circumstance of this one's limit, each with the test in its unit.
+    package func cues<Failure>(
+        of circumstance: Circumstance, _ past: PastNames, _ fittings: Fittings,
+        first: (Series, Range<Instant>) async throws(Failure) -> Instant?
+    ) async throws(Failure) -> [(posting: Posting, test: Circumstance.Test)] {
+        var (cue, opening) = (circumstance.cue(beside: series.device, fittings), fitting)
+        if circumstance.device != nil { opening = fittings.opening(of: cue.series.device) }
+        var found: [(posting: Posting, test: Circumstance.Test)] = []
+        for _ in 0...Fittings.chainMax {
+            let all = try await Self.all(of: cue.series, past, fittings, first: first)
+            found += all.filter { $0.fitting?.key == opening?.key }.map { ($0, cue.test) }
+            guard let last = opening, last.new == cue.series.device, let match = last.matches[new: cue.series.metric]
+            else { break }
+            cue = Cue(Series(device: last.old, metric: match.old), cue.test.converted(match.backward))
+            opening = fittings.before(last)
+        }
+        return found
     }
 
     private static func services<Failure>(

@@ -1,4 +1,4 @@
-import Ports
+import Telemetry
 
 /// One way for a series to ring: a bound of a limit, and somebody who hears of it.
 struct Watch: Hashable, Comparable, Sendable {

@@ -14,6 +14,8 @@ package struct DraftLosses: Sendable {
     private var after: Protection
     /// Without the settings that only follow a new name, which nobody means to change.
     private let edited: Set<FactKey>
+    /// The limits whose exceptions the author has set or removed.
+    private let excepted: Set<String>
     /// The devices whose series `find` needs; nil for all.
     package private(set) var devices: Set<DeviceID>? = []
     private let isFromFile: Bool
@@ -27,6 +29,8 @@ package struct DraftLosses: Sendable {
         before = Protection(draft.before, hearing: hearing(draft.before))
         after = Protection(draft.plant, hearing: hearing(draft.plant))
         edited = Set(draft.ownKeys)
+        let ids = draft.isFromFile ? [] : edited.filter { $0.kind == AlarmLimit.kind }.map(\.subject)
+        excepted = Set([draft.before, draft.plant].flatMap { ids.compactMap($0.limit).flatMap($0.originals) })
         guard !draft.before.limitIndex.isEmpty else { return }
         let endangered = draft.before.devices(heardUnder: before.hearing.selectors(endangeredBy: after.hearing))
         devices = endangered.map { Set($0.flatMap(relatives) + borrowed) }
@@ -44,8 +48,10 @@ package struct DraftLosses: Sendable {
     private func devices(underEditedLimitsOf draft: PlantDraft) -> [DeviceID]? {
         var (moved, narrowed) = ([AlarmLimit](), [AlarmLimit]())
         for key in draft.keys where key.kind == AlarmLimit.kind {
+            let new = draft.plant.limit(key.subject)
+            if let new, new.clauses.insteadOf != nil { narrowed.append(new) }
             guard let old = draft.before.limit(key.subject) else { continue }
-            if draft.plant.limit(old.id)?.hasReach(of: old) == true { moved.append(old) } else { narrowed.append(old) }
+            if new?.hasReach(of: old) == true { moved.append(old) } else { narrowed.append(old) }
         }
         return draft.before.devices(under: narrowed).map { $0 + draft.before.devices(withValidRangesUnder: moved) }
     }
@@ -161,6 +167,7 @@ package struct DraftLosses: Sendable {
         }
         func isMeant(_ limit: String) -> Bool {
             edited.contains(FactKey(AlarmLimit.kind, limit)) && (!isFromFile || after.plant.limit(limit) == nil)
+                || excepted.contains(limit)
         }
         return meant(loss.cover) { loss.cover.filter { isMeant($0.limit) || isEdited($0.hearer) } }
     }
@@ -169,7 +176,7 @@ package struct DraftLosses: Sendable {
 extension AlarmLimit {
     fileprivate func hasReach(of old: AlarmLimit) -> Bool {
         selector == old.selector && priority == old.priority && (low != nil || old.low == nil)
-            && (high != nil || old.high == nil)
+            && (high != nil || old.high == nil) && week == old.week && clauses.insteadOf == old.clauses.insteadOf
     }
 }
 
@@ -182,7 +189,7 @@ extension NameField {
             false
         case .holdsFor: new["text"].flatMap { Holding($0) }?.hidesSilence == true
         case .role, .presetRole: new["text"] == SeriesRole.dropped.rawValue
-        case .valid, .roleRule, .formula, .predecessor, .successor: true
+        case .kind, .valid, .roleRule, .formula, .predecessor, .successor: true
         }
     }
 }

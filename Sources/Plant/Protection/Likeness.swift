@@ -7,6 +7,7 @@ struct Likeness: Hashable, Sendable {
     private struct Path: ByteText { let text: String }
 
     private let path: Path
+    private let kind: EquipmentKind?
     private let metric: Metric
     private let patterns: [GlobPattern]
     private let valid: ValidRange?
@@ -15,12 +16,14 @@ struct Likeness: Hashable, Sendable {
     init?(of series: Series, in plant: borrowing PlantState) {
         guard plant.names.fittings[series.device].isEmpty else { return nil }
         (path, metric) = (Path(text: plant.names.devices[series.device]?.place ?? ""), series.metric)
+        kind = plant.names.kinds[series.device]
         (patterns, valid) = (plant.limitPatterns.fitting(series), plant.names.roles.validRange(of: series))
     }
 
     func hash(into hasher: inout Hasher) {
         hasher.combine(path._rawHashValue(seed: metric._rawHashValue(seed: 0)))
         for pattern in patterns { hasher.combine(pattern) }
+        if let kind { hasher.combine(kind) }
         if let valid { hasher.combine(valid) }
     }
 }

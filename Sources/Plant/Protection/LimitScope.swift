@@ -54,5 +54,6 @@ extension PlantState {
         let ids = limitsByID.keys(differingFrom: former.limitsByID)
         return devices(under: ids.compactMap(limit) + ids.compactMap(former.limit))?
             .union(names.places.keys(differingFrom: former.names.places))
+            .union(names.kinds.keys(differingFrom: former.names.kinds))
     }
 }

@@ -54,6 +54,7 @@ package struct Loss: Sendable {
             switch watch.hearer {
             case .page:
                 cut = Cut(what: isUnfed ? .idleLimit : .noLimit, limit: watch.limit)
+                if part.hours != .always { cut.hours = part.hours }
                 gone.insert(watch.limit)
             case .receiver(let name):
                 cut.receiver = name

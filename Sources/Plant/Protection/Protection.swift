@@ -34,7 +34,7 @@ package struct Protection: Sendable {
             let isListed = !device.isOfDemo && isWanted(names.places[device])
             for series in series(of: device, in: inventory) where !plant.names.isDropped(series) {
                 let own = plant.limitIndex.limits(of: series).filter { !bounds(of: $0, on: series).isEmpty }
-                for limit in own { working.insert(limit.id) }
+                for limit in own { working.formUnion(ids(servedBy: limit)) }
                 guard isListed else { continue }
                 guard let limit = own.first else {
                     gaps.append(.noLimit(series))
@@ -44,7 +44,7 @@ package struct Protection: Sendable {
                 var hearers = mutes.cover(series) ? [:] : hearing.hearers(of: series, limit.priority, names: names)
                 guard !hearers.contains(where: { $0.key != .anybody && $0.value == .always }) else { continue }
                 let isCaught = hearers.removeValue(forKey: .anybody) == .always
-                let hours = hearers.values.reduce(Week.always) { $0.subtracting($1) }
+                let hours = hearers.values.reduce(limit.week) { $0.subtracting($1) }
                 if !hours.isEmpty {
                     gaps.append(.nobody(series, limit, hours: hours, fallback: isCaught ? fallback : nil))
                 }
@@ -74,12 +74,17 @@ package struct Protection: Sendable {
     }
 
     private mutating func ownCover(of series: Series) -> Cover {
-        let guards = plant.limitIndex.limits(of: series).map {
-            let hearers = hearing.hearers(of: series, $0.priority, names: plant.names)
-            return Guard(limit: $0.id, bounds: bounds(of: $0, on: series), hearers: hearers)
+        let guards = plant.limitIndex.limits(of: series).flatMap { limit in
+            let (hearers, bounds) = (
+                hearing.hearers(of: series, limit.priority, names: plant.names), bounds(of: limit, on: series)
+            )
+            return ids(servedBy: limit).map { Guard(limit: $0, bounds: bounds, week: limit.week, hearers: hearers) }
         }
         return covers(guards) { Cover(guards.flatMap(\.parts)) }
     }
+
+    /// An exception goes on with the watch of the limit that it displaces, so only what it lacks of that is a loss.
+    func ids(servedBy limit: AlarmLimit) -> [String] { [limit.id] + plant.originals(of: limit) }
 
     /// What the series lacks of a former cover, or its replacement once that has taken over.
     mutating func loss(of former: Cover, by series: Series, in inventory: Inventory) -> Loss {
@@ -124,11 +129,14 @@ package struct Protection: Sendable {
 private struct Guard: Hashable, Sendable {
     let limit: String
     let bounds: [Watch.Bound]
+    let week: Week
     let hearers: [Hearer: Week]
 
     var parts: [Cover.Part] {
-        (Array(hearers) + [(.page, .always)]).flatMap { hearer, hours in
-            bounds.map { Cover.Part(watch: Watch(limit: limit, bound: $0, hearer: hearer), hours: hours) }
+        (Array(hearers) + [(.page, .always)]).flatMap { hearer, heard -> [Cover.Part] in
+            let hours = week == .always ? heard : heard.intersection(week)
+            guard !hours.isEmpty else { return [] }
+            return bounds.map { Cover.Part(watch: Watch(limit: limit, bound: $0, hearer: hearer), hours: hours) }
         }
     }
 
@@ -158,7 +166,7 @@ extension Protection.Gap {
     package var isFault: Bool {
         switch self {
         case .nobody(_, let limit, let hours, let fallback):
-            limit.priority > .low && hours == .always && fallback == nil
+            limit.priority > .low && hours == limit.week && fallback == nil
         case .idleLimit: true
         case .noLimit, .noSilence: false
         }
@@ -172,4 +180,8 @@ extension Protection.Gap {
         case .noLimit: 4
         }
     }
+}
+
+extension AlarmLimit {
+    var week: Week { clauses.hours?.week ?? .always }
 }

@@ -31,19 +31,44 @@ extension AlarmLimit: PlantSetting {
         let members: [(String, String?)] = [
             ("type", metric.text), ("devices", devices.text), ("place", place), ("low", low?.description),
             ("high", high?.description), ("hysteresis", hysteresis?.description), ("patience", "\(patience)"),
-            ("priority", priority.name),
+            ("priority", priority.name), ("kind", clauses.kind), ("instead_of", clauses.insteadOf),
+            ("hours", clauses.hours?.text), ("advice", clauses.advice),
         ]
-        return FactValue(members + states.map { ("is", $0) })
+        return FactValue(members + states.map { ("is", $0) } + (clauses.circumstance?.factMembers ?? []))
     }
 
     package init?(_ key: FactKey, _ value: FactValue) {
         guard let metric = value["type"].flatMap({ Metric($0) }) else { return nil }
         let priority = value["priority"]
+        let more = Dictionary(value.members) { first, _ in first }
         self.init(
             id: key.subject, metric: metric, devices: GlobPattern(escaped: value["devices"] ?? "*"),
             place: value["place"], low: value.number("low"), high: value.number("high"), states: value.list("is"),
             hysteresis: value.number("hysteresis"), patience: value.whole("patience") ?? Self.patienceUsual,
-            priority: AlarmPriority.allCases.first { $0.name == priority } ?? .medium)
+            priority: AlarmPriority.allCases.first { $0.name == priority } ?? .medium,
+            clauses: LimitClauses(
+                kind: more["kind"], insteadOf: more["instead_of"], hours: more["hours"].flatMap(LimitHours.init),
+                circumstance: more["while_type"].flatMap { Metric($0) }.map { Circumstance($0, value) },
+                advice: more["advice"]))
+    }
+}
+
+extension Circumstance {
+    fileprivate var factMembers: [(String, String?)] {
+        let members: [(String, String?)] = [
+            ("while_device", device?.text), ("while_type", metric.text), ("while_low", test.low?.description),
+            ("while_high", test.high?.description), ("settling", "\(settling)"), ("rest_max", restMax?.description),
+        ]
+        return members + test.states.map { ("while_is", $0) }
+    }
+
+    fileprivate init(_ metric: Metric, _ value: FactValue) {
+        func length(_ name: String) -> Int64? { value.whole(name).map { min(max(0, $0), Self.lengthMax) } }
+        let test = Test(
+            states: value.list("while_is"), low: value.number("while_low"), high: value.number("while_high"))
+        self.init(
+            of: value["while_device"].flatMap { DeviceID($0) }, metric, test, settling: length("settling") ?? 0,
+            restMax: length("rest_max"))
     }
 }
 

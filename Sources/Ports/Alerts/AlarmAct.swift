@@ -157,6 +157,7 @@ extension AlarmLimit {
             [low.map { "from \($0)" }, high.map { "to \($0)" }].compactMap(\.self).joined(separator: " ")
             + states.map { "is not \($0)" }.joined(separator: ", ")
         return "\(name): limit \(id): \(metric) of \(devices.text)\(place.map { " in \($0)" } ?? "") \(bounds)"
+            + clauses.words(in: .english).map { ", " + $0 }.joined()
     }
 
     package static func removal(of id: String, by name: String) -> String { "\(name): limit \(id) is removed" }

@@ -140,6 +140,11 @@ struct TimeMean: Hashable, Sendable {
     }
 }
 
+extension TimeSpans {
+    /// In microseconds.
+    package var length: Int64 { all.reduce(0) { $0 + $1.length } }
+}
+
 extension Range<Instant> {
     /// In microseconds.
     package var length: Int64 { upperBound.microseconds(since: lowerBound) }

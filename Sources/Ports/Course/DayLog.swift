@@ -29,6 +29,8 @@ package struct DayLog: ReadingSink {
         package var countsFrom = Instant.distantPast
         /// A total from outside this time is in another unit.
         package var unitSpan = Instant.distantPast ..< .distantFuture
+        /// For a series that is read as the cue of a limit.
+        package var test: Circumstance.Test?
 
         package init() {}
     }
@@ -36,6 +38,8 @@ package struct DayLog: ReadingSink {
     package private(set) var days: [Day]
     package private(set) var gaps: [Range<Instant>] = []
     package private(set) var excursions: [Excursion] = []
+    /// The times in which the values failed `terms.test`, also those around the range.
+    package private(set) var pauses = TimeSpans()
     /// The number of a sensor's errors, which count as no reading.
     package private(set) var errorsCount = 0
     /// Whether every value was 0, 1 or a word.
@@ -56,6 +60,9 @@ package struct DayLog: ReadingSink {
     /// Spares the readings of any other series the look into the large `meter`.
     private var mayBeMeter = true
 
+    /// One a minute for a month. After so many, the limits count as applying.
+    private static let pausesMax = 50_000
+
     /// - Parameter days: In order, without holes.
     package init(days: [Range<Instant>], _ terms: Terms, meter: Meter? = nil) {
         let limits = terms.limits.map(\.limit)
@@ -64,7 +71,7 @@ package struct DayLog: ReadingSink {
         (self.terms, self.meter, course, window) = (terms, meter, terms.course, range)
         (sieve, search) = (ErrorSieve(ranges: terms.validRanges, codes: terms.errorCodes), Excursions(in: range))
         safe =
-            limits.contains { !$0.states.isEmpty }
+            terms.test != nil || limits.contains { !$0.states.isEmpty }
             ? (.infinity, -.infinity)
             : (limits.compactMap(\.low).max() ?? -.infinity, limits.compactMap(\.high).min() ?? .infinity)
     }
@@ -123,9 +130,12 @@ package struct DayLog: ReadingSink {
     }
 
     private mutating func check(_ stay: Course.Stay) {
+        if terms.test?.fails(stay.value) == true, pauses.all.count < Self.pausesMax { pauses.append(stay.span) }
         var parts: [(span: Range<Instant>, place: Int)] = []
         for (place, one) in terms.limits.enumerated() where !one.limit.holds(stay.value) {
-            for span in one.spans where span.overlaps(stay.span) { parts.append((stay.span.clamped(to: span), place)) }
+            for span in one.spans.touching(stay.span.lowerBound...stay.span.upperBound) where span.overlaps(stay.span) {
+                parts.append((stay.span.clamped(to: span), place))
+            }
         }
         if parts.count > 1 { parts.sort { $0.span.lowerBound < $1.span.lowerBound } }
         var counted = Instant.distantPast

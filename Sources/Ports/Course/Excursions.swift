@@ -3,10 +3,17 @@ package import Telemetry
 /// One version of a limit, with the times for which it held for a series.
 package struct DatedLimit: Hashable, Sendable {
     package let limit: AlarmLimit
-    package let spans: [Range<Instant>]
+    package private(set) var spans: TimeSpans
+    /// The times that its hours or its circumstance have taken from `spans`.
+    package private(set) var rests = TimeSpans()
 
     package init(_ limit: AlarmLimit, in spans: [Range<Instant>] = [.distantPast ..< .distantFuture]) {
-        (self.limit, self.spans) = (limit, spans)
+        (self.limit, self.spans) = (limit, TimeSpans(spans))
+    }
+
+    package mutating func rest(in times: TimeSpans) {
+        let left = spans.subtracting(times)
+        (spans, rests) = (left, spans.subtracting(left))
     }
 }
 

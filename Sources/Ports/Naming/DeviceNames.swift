@@ -17,6 +17,7 @@ package struct DeviceNames: Hashable, Sendable {
 
     package private(set) var name: String?
     package private(set) var place: String?
+    package private(set) var kind: String?
     package private(set) var labels: [LabelKey: String] = [:]
     package private(set) var metrics: [Metric: OfMetric] = [:]
     /// The fields that only nodes read.
@@ -27,7 +28,7 @@ package struct DeviceNames: Hashable, Sendable {
     package var isEmpty: Bool { !hasNames && notes.isEmpty }
     /// Whether there is anything to show to a person.
     package var hasNames: Bool {
-        name != nil || place != nil || !labels.isEmpty || !metrics.isEmpty || notes[.predecessor] != nil
+        name != nil || place != nil || kind != nil || !labels.isEmpty || !metrics.isEmpty || notes[.predecessor] != nil
             || notes[.successor] != nil
     }
     package var sortedLabels: [(key: LabelKey, value: String)] { labels.sorted { $0.key < $1.key } }
@@ -39,7 +40,7 @@ package struct DeviceNames: Hashable, Sendable {
     }
 
     var fields: [(NameField, String?)] {
-        var all: [(NameField, String?)] = [(.name, name), (.place, place)]
+        var all: [(NameField, String?)] = [(.name, name), (.place, place), (.kind, kind)]
         for (key, value) in labels { all.append((.label(key), value)) }
         for (field, value) in notes { all.append((field, value)) }
         for (metric, own) in metrics {
@@ -57,6 +58,7 @@ package struct DeviceNames: Hashable, Sendable {
         switch field {
         case .name: name
         case .place: place
+        case .kind: kind
         case .label(let key): labels[key]
         case .metricName(let metric): metrics[metric]?.name
         case .unit(let metric): metrics[metric]?.unit
@@ -77,6 +79,7 @@ package struct DeviceNames: Hashable, Sendable {
         switch field {
         case .name: swap(&name, &text)
         case .place: swap(&place, &text)
+        case .kind: swap(&kind, &text)
         case .label(let key): swap(&labels[key], &text)
         case .metricName(let metric): swap(&metrics[metric, default: OfMetric()].name, &text)
         case .unit(let metric): swap(&metrics[metric, default: OfMetric()].unit, &text)

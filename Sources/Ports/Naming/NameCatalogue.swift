@@ -4,6 +4,7 @@ package import Telemetry
 package struct NameCatalogue: Hashable, Sendable {
     package private(set) var devices = DeviceMap<DeviceNames>()
     package private(set) var places = DeviceMap<Place>()
+    package private(set) var kinds = DeviceMap<EquipmentKind>()
     /// The label `peers`, in lower case. Devices that share it are compared with each other.
     package private(set) var peers = DeviceMap<String>()
     package var fittings = Fittings()
@@ -24,7 +25,7 @@ package struct NameCatalogue: Hashable, Sendable {
     package subscript(device: DeviceID) -> DeviceNames { devices[device] ?? DeviceNames() }
 
     package func subject(_ device: DeviceID) -> Selector.Subject {
-        var subject = Selector.Subject(device, in: places[device])
+        var subject = Selector.Subject(device, in: places[device], of: kinds[device])
         subject.labels = devices[device]?.labels ?? [:]
         return subject
     }
@@ -94,6 +95,7 @@ package struct NameCatalogue: Hashable, Sendable {
             case .place:
                 if let path = names.place, parsed[path] == nil { parsed[path] = Place(path) }
                 next.places[entry.device] = names.place.flatMap { parsed[$0] }
+            case .kind: next.kinds[entry.device] = names.kind.map(EquipmentKind.init)
             case .label(LabelKey(unchecked: "peers")): next.peers[entry.device] = names.text(entry.field)?.lowercased()
             case .formula(let metric):
                 var own = next.formulas[entry.device] ?? [:]

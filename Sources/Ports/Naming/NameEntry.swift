@@ -4,6 +4,8 @@ package import Telemetry
 package enum NameField: Hashable, Sendable {
     case name
     case place
+    /// The text of an `EquipmentKind`.
+    case kind
     case label(LabelKey)
     case metricName(Metric)
     case unit(Metric)
@@ -38,6 +40,7 @@ package enum NameField: Hashable, Sendable {
         switch self {
         case .name: ("", "name")
         case .place: ("", "place")
+        case .kind: ("", "kind")
         case .label(let key): ("", Self.labelPrefix + key.text)
         case .metricName(let metric): (metric.text, "name")
         case .unit(let metric): (metric.text, "unit")
@@ -63,6 +66,7 @@ package enum NameField: Hashable, Sendable {
         switch (Metric(metric), field) {
         case (nil, "name"): self = .name
         case (nil, "place"): self = .place
+        case (nil, "kind"): self = .kind
         case (let metric?, "name"): self = .metricName(metric)
         case (let metric?, "unit"): self = .unit(metric)
         case (let metric?, "role"): self = .role(metric)
@@ -92,7 +96,7 @@ package enum NameField: Hashable, Sendable {
 
     package var metric: Metric? {
         switch self {
-        case .name, .place, .label, .predecessor, .successor: nil
+        case .name, .place, .kind, .label, .predecessor, .successor: nil
         case .metricName(let metric), .unit(let metric), .state(let metric, _), .role(let metric),
             .presetRole(let metric), .roleRule(let metric), .sentUnit(let metric), .source(let metric),
             .alias(let metric), .valid(let metric), .formula(let metric), .fixedTime(let metric),

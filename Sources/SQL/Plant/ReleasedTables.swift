@@ -51,7 +51,8 @@ struct ReleasedTables<Connection: SQLConnection> {
 
     private func put(_ limit: AlarmLimit?, as id: String) throws {
         try connection.run("DELETE FROM limits WHERE id = $1", [.text(id)])
-        guard let limit else { return }
+        // Without its kind it would cover all devices. `ReleasedFittings.copyLimits` has one for each of its own.
+        guard let limit, limit.clauses.kind == nil else { return }
         try connection.run(
             "INSERT INTO limits (\(LimitTable.columns)) VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)",
             [

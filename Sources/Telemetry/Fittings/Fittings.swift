@@ -33,10 +33,15 @@ package struct Fittings: Hashable, Sendable {
     /// The fitting that concerned the old sensor last before this one.
     package func before(_ fitting: Fitting) -> Fitting? { self[fitting.old].last { $0.entered < fitting.entered } }
 
+    /// The fitting that put the device in its present place, or after which it was used again.
+    package func opening(of device: DeviceID) -> Fitting? {
+        exit(of: device).map(before) ?? self[device].last(where: \.hasBegun)
+    }
+
     /// The fittings that led to the device's present place, newest first.
     package func lineage(of device: DeviceID) -> [Fitting] {
         var (chain, device) = ([Fitting](), device)
-        var next = exit(of: device).map(before) ?? self[device].last(where: \.hasBegun)
+        var next = opening(of: device)
         while let fitting = next, fitting.new == device, chain.count < Self.chainMax {
             chain.append(fitting)
             (device, next) = (fitting.old, before(fitting))

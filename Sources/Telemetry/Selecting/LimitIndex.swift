@@ -3,7 +3,12 @@ package struct LimitIndex: Hashable, Sendable {
     private var index = SelectorIndex<AlarmLimit>()
     /// The place of each device that has one.
     package var places: DeviceMap<Place>
+    package var kinds = DeviceMap<EquipmentKind>()
     package var fittings = Fittings()
+    /// Only owners and the alerting node fill it in.
+    package var situation = Situation()
+    /// The limits that have a circumstance, by their ids.
+    package private(set) var circumstantial = SplitMap<String, AlarmLimit>()
 
     package init(_ limits: some Sequence<AlarmLimit> = [], places: DeviceMap<Place> = DeviceMap()) {
         self.places = places
@@ -12,28 +17,54 @@ package struct LimitIndex: Hashable, Sendable {
 
     package var isEmpty: Bool { index.isEmpty }
 
-    package mutating func add(_ limit: AlarmLimit) { index.add(limit, for: limit.selector) }
-    package mutating func remove(_ limit: AlarmLimit) { index.remove(limit, for: limit.selector) }
+    package func `in`(_ situation: Situation) -> LimitIndex {
+        var index = self
+        index.situation = situation
+        return index
+    }
+
+    package mutating func add(_ limit: AlarmLimit) {
+        index.add(limit, for: limit.selector)
+        if limit.clauses.circumstance != nil { circumstantial[limit.id] = limit }
+    }
+
+    package mutating func remove(_ limit: AlarmLimit) {
+        index.remove(limit, for: limit.selector)
+        circumstantial[limit.id] = nil
+    }
 
     /// - Parameter isForRecord: Whether to give a spare the limits of its place before it has reported from there.
-    /// - Returns: The limits in the unit of the series, highest priority first.
+    /// - Returns: The limits in the unit of the series, highest priority first, without those that an exception displaces.
     package func limits(of series: Series, isForRecord: Bool = false) -> [AlarmLimit] {
         guard !isEmpty else { return [] }
         var found =
             fittings[series.device].isEmpty
             ? spelled(for: series, at: series.device) : fitted(to: series, isForRecord: isForRecord).map(\.held)
-        if found.count > 1 { found.sort { ($1.priority, $0.id) < ($0.priority, $1.id) } }
+        if found.count > 1 {
+            found.removeDisplaced()
+            found.sort { ($1.priority, $0.id) < ($0.priority, $1.id) }
+        }
+        for index in found.indices where found[index].clauses.canRest {
+            found[index].rests = situation.rests(of: found[index].clauses, on: series.device, fittings)
+        }
         return found
+    }
+
+    /// Those of `limits(of:)` that apply at a time.
+    package func limits(of series: Series, at time: Instant) -> [AlarmLimit] {
+        limits(of: series).filter { $0.applies(at: time) }
     }
 
     /// The limits whose own words cover a series in the place of a device.
     package func spelled(for series: Series, at device: DeviceID) -> [AlarmLimit] {
         var found: [AlarmLimit] = []
-        index.forEach(covering: series.metric, of: .init(series.device, in: places[device])) { found.append($0) }
+        index.forEach(covering: series.metric, of: .init(series.device, in: places[device], of: kinds[device])) {
+            found.append($0)
+        }
         return found
     }
 
-    /// The same limits as `limits(of:)` gives, with their conversions and in no order.
+    /// The limits of `limits(of:)` and those that they displace, with their conversions and in no order.
     package func fitted(to series: Series, isForRecord: Bool = false) -> [FittedLimit] {
         let (device, lineage) = (series.device, fittings.lineage(of: series.device))
         var found = inherited(by: series, through: lineage[...], at: device)
@@ -93,7 +124,7 @@ extension AlarmLimit {
             id: id ?? self.id, metric: series?.metric ?? metric,
             devices: series.map { GlobPattern(literal: $0.device.text) } ?? devices, place: place, low: low.map(value),
             high: high.map(value), states: states, hysteresis: hysteresis.map { conversion?.distance($0) ?? $0 },
-            patience: patience, priority: priority)
+            patience: patience, priority: priority, clauses: clauses)
     }
 
     /// The one device that the limit names; nil for a pattern.
@@ -102,7 +133,7 @@ extension AlarmLimit {
     package var selector: Selector {
         let isPattern = metric.text.utf8.contains(UInt8(ascii: "*"))
         return Selector(
-            devices: [devices], places: place.map { [Place($0)] },
+            devices: [devices], places: place.map { [Place($0)] }, kind: clauses.kind.map(EquipmentKind.init),
             metrics: [isPattern ? GlobPattern(escaped: metric.text) : GlobPattern(literal: metric.text)],
             reach: states.isEmpty ? .family : .states)
     }
@@ -110,5 +141,18 @@ extension AlarmLimit {
     /// The place outside of which the limit can cover nothing.
     package func home(_ places: DeviceMap<Place>) -> Place? {
         if let device { places[device] } else { place.map(Place.init) }
+    }
+}
+
+extension [AlarmLimit] {
+    /// A circle of exceptions would displace all of its limits, and so displaces none.
+    fileprivate mutating func removeDisplaced() {
+        guard contains(where: { $0.clauses.insteadOf != nil }) else { return }
+        let targets = Dictionary(map { ($0.id, $0.clauses.insteadOf) }) { first, _ in first }
+        var (standing, displaced) = (Set(targets.keys).subtracting(targets.values.compactMap(\.self)), Set<String>())
+        while let id = standing.popFirst() {
+            if let target = targets[id] ?? nil, displaced.insert(target).inserted { standing.insert(target) }
+        }
+        removeAll { displaced.contains($0.id) }
     }
 }

@@ -16,11 +16,14 @@ package struct Selector: Hashable, Sendable {
     package struct Subject: Sendable {
         package let device: DeviceID
         package var place: Place?
+        package var kind: EquipmentKind?
         package var labels: [LabelKey: String] = [:]
         /// Texts that count like the id. Whoever grants a right gives none, because people can change them.
         package var aliases: [String] = []
 
-        package init(_ device: DeviceID, in place: Place? = nil) { (self.device, self.place) = (device, place) }
+        package init(_ device: DeviceID, in place: Place? = nil, of kind: EquipmentKind? = nil) {
+            (self.device, self.place, self.kind) = (device, place, kind)
+        }
     }
 
     /// Which metrics the name `t` stands for.
@@ -35,17 +38,19 @@ package struct Selector: Hashable, Sendable {
     package let devices: [GlobPattern]?
     /// Each place includes those below it.
     package let places: [Place]?
+    package let kind: EquipmentKind?
     /// A nil value asks only for the key.
     package let labels: [LabelKey: String?]
     package let metrics: [GlobPattern]?
     let reach: Reach
 
     package init(
-        devices: [GlobPattern]? = nil, places: [Place]? = nil, labels: [LabelKey: String?] = [:],
-        metrics: [GlobPattern]? = nil, reach: Reach = .family
+        devices: [GlobPattern]? = nil, places: [Place]? = nil, kind: EquipmentKind? = nil,
+        labels: [LabelKey: String?] = [:], metrics: [GlobPattern]? = nil, reach: Reach = .family
     ) {
         self.devices = devices
         self.places = places
+        self.kind = kind
         self.labels = labels
         self.metrics = metrics
         self.reach = reach
@@ -57,7 +62,7 @@ package struct Selector: Hashable, Sendable {
         let isNamed = devices?.contains {
             $0.matches(subject.device.text) || subject.aliases.contains(where: $0.matches)
         }
-        guard isNamed ?? true, covers(place: subject.place) else { return false }
+        guard isNamed ?? true, covers(place: subject.place), kind == nil || kind == subject.kind else { return false }
         return labels.allSatisfy { key, wanted in subject.labels[key].map { $0 == wanted ?? $0 } ?? false }
     }
 

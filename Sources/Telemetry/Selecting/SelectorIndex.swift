@@ -1,7 +1,7 @@
 /// Finds the values whose selectors cover a series, without trying the others.
 ///
-/// It files a selector under its metric, and then under what narrows its devices most: an id, a place, or the start or end
-/// of a pattern. A search tries only the selectors that agree with the series in both.
+/// It files a selector under its metric, and then under what narrows its devices most: an id, a place, a kind, or the start
+/// or end of a pattern. A search tries only the selectors that agree with the series in both.
 package struct SelectorIndex<Value: Hashable & Sendable>: Hashable, Sendable {
     private struct Entry: Hashable, Sendable {
         let selector: Selector
@@ -87,10 +87,11 @@ private struct ShelfKey: Hashable {
     }
 }
 
-/// A part of a device's id or place. Its keys are hashes, and a collision only costs one more try.
+/// A device's kind, or a part of its id or place. Its keys are hashes, and a collision only costs one more try.
 private enum Facet: Hashable, Sendable {
     case nothing
     case id
+    case kind
     case start(bytes: Int)
     case end(bytes: Int)
     case place(levels: Int)
@@ -99,6 +100,7 @@ private enum Facet: Hashable, Sendable {
         if let places = selector.places, selector.devices?.allSatisfy(\.isLiteral) != true {
             return places.map { (.place(levels: $0.depth), $0.key(ofLevels: $0.depth)) }
         }
+        if let kind = selector.kind, selector.devices ?? [.all] == [.all] { return [(.kind, key(kind.key.utf8))] }
         return (selector.devices ?? [.all]).map { pattern in
             let (start, end) = pattern.ends
             if pattern.isLiteral { return (.id, key(start)) }
@@ -110,6 +112,7 @@ private enum Facet: Hashable, Sendable {
     func forEachKey(of subject: Selector.Subject, _ visit: (UInt64) -> Void) {
         switch self {
         case .nothing: visit(0)
+        case .kind: if let kind = subject.kind { visit(Self.key(kind.key.utf8)) }
         case .place(let levels): visit((subject.place ?? .whole).key(ofLevels: levels))
         case .id, .start, .end:
             visit(key(ofName: subject.device.text))

@@ -28,6 +28,10 @@ struct LimitsCommand: AsyncParsableCommand {
               starling limits set milk --type temperature --device "Milk tank 3" \\
                 --high 6 --for 1h30m
               starling limits set chiller --type mode --is fault
+              starling limits set frozen --type temperature --kind freezer \\
+                --high -15 --while defrost=off --after 20m
+              starling limits set office --type temperature --place Office \\
+                --low 19 --hours "mon-fri 07:00-18:00"
               starling limits remove cold-room
             """)
 
@@ -86,10 +90,13 @@ struct LimitsCommand: AsyncParsableCommand {
     @Option(help: .init("Priority of the alarm: low, medium or high. (default: medium)", valueName: "priority"))
     var priority: String?
 
+    @OptionGroup(title: "Where and when the limit applies")
+    var clauses: ClauseOptions
+
     @Flag(help: "Print the node's response as JSON.")
     var json = false
 
-    private func limit(for devices: String?) -> [UInt8] {
+    private func limit(for devices: String?, whileOn other: String? = nil) -> [UInt8] {
         JSONWriter.object { json in
             json.member("type", type)
             json.member("devices", devices)
@@ -100,6 +107,7 @@ struct LimitsCommand: AsyncParsableCommand {
             json.member("hysteresis", hysteresis)
             json.member("for", length.map(NodeDuration.text))
             json.member("priority", priority)
+            clauses.writeMembers(to: &json, whileOn: other)
         }
     }
 
@@ -148,7 +156,7 @@ struct LimitsCommand: AsyncParsableCommand {
             return
         }
         if let set {
-            let limit = limit(for: try await pattern())
+            let limit = limit(for: try await pattern(), whileOn: try await clauses.otherDevice(at: url))
             let (status, body) = try await NodeClient.put("/limits/\(set)", to: url, json: limit)
             guard status == 200 else { throw NodeClient.failure(status, body, from: url) }
             let stored = try NodeClient.decode(LimitText.self, body, from: url)
@@ -166,6 +174,15 @@ struct LimitsCommand: AsyncParsableCommand {
 
 /// One limit, formatted for the terminal.
 struct LimitText: Decodable {
+    struct Circumstance: Decodable {
+        let type: String
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case id, type, devices, low, high, `is`, `for`, priority, place, kind, hours, `while`, covers, warning
+        case insteadOf = "instead_of"
+    }
+
     let id: String
     let type: String
     let devices: String
@@ -175,8 +192,17 @@ struct LimitText: Decodable {
     let `for`: String
     let priority: String
     let place: String?
+    let kind: String?
+    let hours: String?
+    let `while`: Circumstance?
+    let insteadOf: String?
     let covers: Int?
     let warning: String?
+
+    private var only: String {
+        [kind, hours, self.while.map { "while " + $0.type }, insteadOf.map { "instead of " + $0 }].compactMap(\.self)
+            .joined(separator: "; ")
+    }
 
     func warn() {
         if let warning { StandardError.put("Warning: \(id): \(warning).") }
@@ -184,15 +210,16 @@ struct LimitText: Decodable {
 
     static func table(_ limits: [LimitText]) -> ShownText {
         let header = ["NAME", "TYPE", "DEVICES", "LOW", "HIGH", "FOR", "PRIORITY", "PLACE", "SERIES"]
+        let hasClauses = limits.contains { !$0.only.isEmpty }
         return FittedTable.text(
-            header,
+            header + (hasClauses ? ["ONLY"] : []),
             limits.map { limit in
                 [
                     limit.id, limit.type, limit.devices, limit.low.map(AlarmLimit.short) ?? "",
                     limit.high.map(AlarmLimit.short) ?? limit.is.map { "is " + $0.joined(separator: "|") } ?? "",
                     limit.for, limit.priority, limit.place ?? "",
                     limit.covers.map(String.init) ?? "",
-                ]
+                ] + (hasClauses ? [limit.only] : [])
             })
     }
 }

@@ -138,8 +138,8 @@ package struct SettingTable: Sendable {
         help: """
             Receivers of alerts, each with an optional `NAME=` in front: `https://…`, `alertmanager+http://…`, \
             `ntfy+https://…`, `slack+https://…`, `discord+https://…`, `teams+https://…`, `telegram:TOKEN@CHAT`, \
-            `twilio:SID:TOKEN@+TO?from=+FROM`, `sms+https://…{text}`, `pagerduty:KEY` or `mailto:…`. Use the same on \
-            all nodes.
+            `pushover:TOKEN@USER`, `twilio:SID:TOKEN@+TO?from=+FROM`, `call:SID:TOKEN@+TO?from=+FROM`, \
+            `sms+https://…{text}`, `pagerduty:KEY` or `mailto:…`. Use the same on all nodes.
             """)
     package let webhookSecret = Setting(
         "webhook-secret", \.webhookSecret, .secret, isSecret: true,

@@ -20,6 +20,7 @@ struct CoreEdits {
         let end = draft.time.advanced(byMicroseconds: Self.week)
         switch act {
         case .name(let id, let name): draft.label([id], [.name: name])
+        case .setKind(let ids, let kind): draft.label(ids, [.kind: kind])
         case .sheet(let ids, let place): draft.label(ids, [.place: place])
         case .drop(let sensor, let isDropped):
             draft.label([sensor.id], [.role(sensor.series.metric): isDropped ? SeriesRole.dropped.rawValue : ""])
@@ -35,7 +36,8 @@ struct CoreEdits {
                     id: text.id, metric: Metric(unchecked: text.type),
                     devices: GlobPattern(escaped: text.device ?? "*"),
                     place: text.place, low: text.bounds?.lowerBound, high: text.bounds?.upperBound,
-                    states: text.bounds == nil ? [LimitText.state] : [], priority: text.isHigh ? .high : .medium))
+                    states: text.bounds == nil ? [LimitText.state] : [], priority: text.isHigh ? .high : .medium,
+                    clauses: LimitClauses(kind: text.kind, insteadOf: text.insteadOf)))
         case .removeLimit(let id): draft.remove(FactKey(AlarmLimit.kind, id))
         case .setPhone(let name, let rule): draft.setUp(.receiver, name, ("rule", rule))
         case .removePhone(let name): draft.remove(FactKey(SetupKind.receiver.rawValue, name))
@@ -70,7 +72,7 @@ struct CoreEdits {
         var kept = KeptSettings(by: Self.author)
         for (device, own) in file.names.devices {
             var fields: [NameField: String] = [:]
-            (fields[.name], fields[.place]) = (own.name, own.place.map(places.today))
+            (fields[.name], fields[.place], fields[.kind]) = (own.name, own.place.map(places.today), own.kind)
             for (metric, names) in own.metrics { fields[.unit(metric)] = names.unit }
             kept.names.values[device] = fields.filter { now.names[device].settings[$0.key] != $0.value }
         }

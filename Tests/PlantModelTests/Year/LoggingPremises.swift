@@ -9,6 +9,7 @@ import Telemetry
 final class LoggingPremises: CorePremises, LoggedPremises {
     private struct Records: LogSource {
         var time = Instant.epoch
+        let localClock = LocalClock.utc
         var rows: [DeviceRow] = []
         var readings: [Series: [(time: Instant, value: Double)]] = [:]
         var strikes: [JournalEntry] = []
@@ -131,6 +132,8 @@ final class LoggingPremises: CorePremises, LoggedPremises {
         let report = try await ReportWriter(from: records, plant: flock.nodes[node])
             .report(of: place, in: (start ?? records.time)..<records.time, on: .utc)
         var text = LogText(limitsChangedAt: report.limitChanges.map(\.time.whole))
+        text.firstKindsAt = report.settingChanges.filter { $0.entry.field == .kind && $0.since == .distantPast }.map(
+            \.remark.at.whole)
         text.corrections = report.entries.map {
             LogText.Correction(isStrike: $0.kind == .strike, span: $0.span.lowerBound.whole...$0.span.upperBound.whole)
         }

@@ -54,7 +54,7 @@ import Testing
     private func live(_ seeds: some Collection<UInt64>, on premises: () -> any Premises) async throws -> Year.Tally {
         var (tally, failed) = (Year.Tally(), [UInt64]())
         for seed in seeds {
-            let steps = Step.schedule(seed: seed, count: Self.stepsCount)
+            let steps = Step.schedule(seed: seed, count: Self.stepsCount, withKinds: seed % 2 == 1)
             guard let breach = try await Year.live(steps, on: premises(), tally: &tally) else { continue }
             failed.append(seed)
             guard failed.count <= Self.shrunkMax else { continue }

@@ -31,15 +31,17 @@ package class ScoringWorld: AlarmWorld {
     }
 
     func startOwner() {
-        owner = VirtualOwner()
+        (owner, models.limits) = (VirtualOwner(), LimitIndex())
         use(fault == .noLocalLimits && isStoreAway ? LimitIndex() : ownersLimits)
         handle(.owned(from: nil))
     }
 
     func use(_ limits: LimitIndex) {
-        let timed = timersLimits(for: limits)
-        models.limits = limits
+        let (timed, wall) = (timersLimits(for: limits), wall)
+        if owner == nil { models.limits = limits }
+        owner?.cues.use(limits, in: &models, at: wall)
         owner?.limits = timed
+        owner?.limits.situation = models.limits.situation
         owner?.slot.checkLimitsAgain()
     }
 
@@ -108,7 +110,8 @@ package class ScoringWorld: AlarmWorld {
         }
         call.arrivedAt = fault == .clockNotFollowed ? nil : wall
         var verdicts: [Verdict] = []
-        let moment = moment
+        let (moment, wall) = (moment, wall)
+        owner?.takeCues(in: call, &models, now: moment, at: wall)
         guard
             let ended = owner?.slot.scoreIfOpen(
                 call, call.parts[0], now: moment, models: &models, reply: { verdicts.append($0) })
@@ -133,6 +136,7 @@ package class ScoringWorld: AlarmWorld {
         guard owner != nil else { return }
         if owner?.slot.awaitsRows == true { handle(.tick) }
         noticeSilences()
+        if owner?.cues.isIdle == false { followCues() }
         noticeFaults()
         guard !isStoreAway else { return }
         if models.limits.isEmpty { use(ownersLimits) }
@@ -149,6 +153,12 @@ package class ScoringWorld: AlarmWorld {
         let rows = owner?.slot.takeChanged(atMost: .max) ?? []
         let unknown = store.flush(rows)
         if !unknown.isEmpty { owner?.slot.markChanged(unknown) }
+    }
+
+    private func followCues() {
+        let (moment, wall) = (moment, wall)
+        owner?.surveyCues(isStoreAway ? nil : store, &models, now: moment, at: wall)
+        limits.situation = models.limits.situation
     }
 
     private func tellSilences() {

@@ -7,6 +7,7 @@ import Telemetry
 struct VirtualOwner {
     var slot = SlotCore(slot: Slot(0))
     var limits = LimitIndex()
+    var cues = CueWatch()
     /// What waits for the store.
     var faults: [AnomalyEpisode] = []
     var silences: [Silence] = []
@@ -40,6 +41,31 @@ struct VirtualOwner {
                 ?? []
         }
         return ended
+    }
+
+    /// This and `surveyCues` mirror the driver `CueRounds`.
+    mutating func takeCues(in call: ScoreCall, _ models: inout ModelRegistry, now: Moment, at wall: Instant) {
+        guard !cues.isIdle else { return }
+        cues.take(call, &models, now: now) { [slot] _ in slot }
+        wake(models, at: wall)
+    }
+
+    /// - Parameter store: nil while it is away.
+    mutating func surveyCues(_ store: AlarmRecords?, _ models: inout ModelRegistry, now: Moment, at wall: Instant) {
+        cues.survey(slot, &models, now: now, at: wall)
+        cues.expire(&models, now: now, at: wall)
+        while let store, let (cue, span) = cues.nextUnread() {
+            let points = store.history(of: cue.series, from: span.lowerBound).filter { span.contains($0.time) }
+            cues.take(stored: points, of: cue, in: slot, &models, now: now)
+        }
+        if RollCall.states(of: slot) != nil { models.limits.situation.awaited = [:] }
+        wake(models, at: wall)
+    }
+
+    private mutating func wake(_ models: ModelRegistry, at wall: Instant) {
+        var slots = [exchange(&slot, with: SlotCore(slot: Slot(0)))]
+        cues.wake(&slots, models, at: wall)
+        (slot, limits.situation) = (slots[0], models.limits.situation)
     }
 
     func conditions(of series: [Series], _ names: NameCatalogue, at wall: Instant) -> SeriesConditions {

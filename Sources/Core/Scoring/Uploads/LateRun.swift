@@ -57,14 +57,16 @@ struct LateRun: Hashable, Sendable {
         // The value of a regular series has held for its interval, even if the next reading came in time.
         let until = time.advanced(byMicroseconds: state.rhythm.isRegular ? state.rhythm.interval : 0)
         let broken = limits.take(reading.value, at: time, until: until, known, usual: state.usual)
-        if broken == nil || !limits.continues(before), previous.time < time, before.isBreached,
+        if broken == nil || !limits.continues(before), previous.time < time, before.isBeyond,
             case var former = before,
             let held = former.hold(previous.value, from: previous.time, until: time, known, usual: state.usual)
         {
             take(previous, held, in: state, &faults)
         }
         if !limits.continues(before) {
-            let whole = finish(by: reading, in: state)
+            let isExcused = isInOrder && !isBreached && known.excuse(reading.value, at: time)
+            let turn = isExcused ? records.last?.turn(.unwatched) : nil
+            let whole = finish(by: reading, in: state) + (turn.map { [$0] } ?? [])
             faults = faults.filter { one in !whole.contains { $0.id == one.id } } + whole
         }
         if let broken {

@@ -159,6 +159,7 @@ struct ConfigPlan {
         let body = JSONWriter.object { json in
             json.member("name", Self.changed("name", old.name, device.name, &words))
             json.member("place", Self.changed("place", old.place, device.place, &words))
+            json.member("kind", Self.changed("kind", old.kind, device.kind, &words))
             guard let labels = device.labels else { return }
             var patch: [LabelKey: String] = [:]
             for key in Set(labels.keys).union((old.labels ?? [:]).keys).sorted() {

@@ -1,4 +1,5 @@
 import Formats
+import Ports
 import Telemetry
 
 /// A mistake in a configuration.
@@ -48,7 +49,9 @@ struct ConfigValue {
     }
 
     /// A misspelt member would silently set nothing.
-    func allow(_ keys: String...) throws(ConfigFault) {
+    func allow(_ keys: String...) throws(ConfigFault) { try allow(keys) }
+
+    func allow(_ keys: [String]) throws(ConfigFault) {
         for (key, value) in try members() where !isFromNode && !keys.contains(key) {
             throw value.fault("is unknown; expected one of \(keys.joined(separator: ", "))")
         }
@@ -95,4 +98,22 @@ struct ConfigValue {
         }
         return name
     }
+}
+
+extension ConfigValue: WrittenObject {
+    func text(_ name: String) throws(ConfigFault) -> String? { try given(name)?.text() }
+    func number(_ name: String) throws(ConfigFault) -> Double? { try given(name)?.number() }
+
+    func words(_ name: String) throws(ConfigFault) -> [String]? {
+        guard let value = given(name) else { return nil }
+        if let one = value.tree.text { return [one] }
+        return try value.elements().map { item throws(ConfigFault) in try item.text() }
+    }
+
+    func object(_ name: String, of members: [String]) throws(ConfigFault) -> ConfigValue? {
+        try given(name)?.allow(members)
+        return given(name)
+    }
+
+    func fault(in name: String, _ reason: String) -> ConfigFault { member(name, .null).fault(reason) }
 }

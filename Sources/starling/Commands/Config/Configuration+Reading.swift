@@ -25,7 +25,9 @@ extension Configuration {
     }
 
     private static func limit(_ value: ConfigValue) throws(ConfigFault) -> AlarmLimit {
-        try value.allow("id", "type", "devices", "place", "low", "high", "is", "hysteresis", "for", "priority")
+        try value.allow(
+            ["id", "type", "devices", "place", "low", "high", "is", "hysteresis", "for", "priority"]
+                + LimitClauses.members)
         let id = try value.required("id")
         guard AlarmLimit.isID(try id.text()) else {
             throw id.fault("must be 1 to \(AlarmLimit.idBytesMax) letters, digits, dots, hyphens and underscores")
@@ -61,7 +63,7 @@ extension Configuration {
         return AlarmLimit(
             id: try id.text(), metric: try value.required("type").name(Metric.self), devices: devices,
             place: place.isEmpty ? nil : place, low: low, high: high, states: states, hysteresis: hysteresis,
-            patience: patience, priority: priority)
+            patience: patience, priority: priority, clauses: try LimitClauses(value, of: try id.text()))
     }
 
     private static func states(_ value: ConfigValue?) throws(ConfigFault) -> [String] {
@@ -74,13 +76,13 @@ extension Configuration {
     }
 
     private static func device(_ value: ConfigValue) throws(ConfigFault) -> Device {
-        try value.allow("device_id", "name", "place", "labels", "metrics")
+        try value.allow("device_id", "name", "place", "kind", "labels", "metrics")
         let id = try value.required("device_id").name(DeviceID.self)
         let metrics = try value["metrics"]?.list(
             { item throws(ConfigFault) in try metric(item, of: id) }, identity: \.type.text)
         return Device(
             id: id, name: try text(value["name"], as: .name), place: try text(value["place"], as: .place),
-            labels: try labels(value["labels"]), metrics: metrics ?? [])
+            kind: try text(value["kind"], as: .kind), labels: try labels(value["labels"]), metrics: metrics ?? [])
     }
 
     private static func labels(_ value: ConfigValue?) throws(ConfigFault) -> [LabelKey: String]? {

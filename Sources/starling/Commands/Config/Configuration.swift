@@ -11,6 +11,7 @@ struct Configuration {
         let id: DeviceID
         var name: String?
         var place: String?
+        var kind: String?
         var labels: [LabelKey: String]?
         var metrics: [OfMetric] = []
     }
@@ -115,7 +116,7 @@ extension Configuration.Device {
                 && metric.formula == nil
             return isEmpty ? nil : metric
         }
-        return name == nil && place == nil && labels == nil && device.metrics.isEmpty ? nil : device
+        return name == nil && place == nil && kind == nil && labels == nil && device.metrics.isEmpty ? nil : device
     }
 }
 
@@ -131,6 +132,7 @@ extension JSONWriter {
         member("hysteresis", limit.hysteresis)
         member("for", Mute.text(limit.patience))
         member("priority", limit.priority.name)
+        limit.clauses.writeMembers(to: &self)
     }
 
     mutating func write(_ range: ValidRange?) {
@@ -156,6 +158,7 @@ extension JSONWriter {
             json.member("device_id", device.id.text)
             json.member("name", device.name)
             json.member("place", device.place)
+            json.member("kind", device.kind)
             if let labels = device.labels { json.write(labels: labels) }
             guard !device.metrics.isEmpty else { return }
             json.key("metrics")

@@ -37,6 +37,9 @@ struct RealEdits {
         if case .sheet(let ids, let place) = act {
             (type, body) = ("text/csv", Array(("device_id,place\n" + ids.map { "\($0),\(place)\n" }.joined()).utf8))
         }
+        if case .setKind(let ids, let kind) = act {
+            (type, body) = ("text/csv", Array(("device_id,kind\n" + ids.map { "\($0),\(kind)\n" }.joined()).utf8))
+        }
         let answer = try HTTPConnection(port: node.port).ask(
             route[0], path, headers: root.headers + [("Content-Type", type), ("Prefer", "return=representation")],
             body: body)
@@ -71,6 +74,8 @@ struct RealEdits {
             var body: [String: Any] = ["type": limit.type, "for": "0s", "priority": limit.isHigh ? "high" : "medium"]
             body["devices"] = limit.device
             body["place"] = limit.place
+            body["kind"] = limit.kind
+            body["instead_of"] = limit.insteadOf
             body["low"] = limit.bounds?.lowerBound
             body["high"] = limit.bounds?.upperBound
             if limit.bounds == nil { body["is"] = [LimitText.state] }

@@ -1,23 +1,20 @@
-import Ports
-import Telemetry
-
-/// The local times of a week at which a rule is in force: `night`, `sat-sun`, or `mon-fri 08:00-17:00`.
-struct WeekHours: Hashable, Sendable {
+/// The local times of a week at which a rule or a limit is in force: `night`, `sat-sun`, or `mon-fri 08:00-17:00`.
+package struct WeekHours: Hashable, Sendable {
     /// The days on which the hours begin, from 0 for Monday.
     private var days = Set(0..<7)
     /// Minutes since midnight. The hours go on into the next day if `to` is before `from`.
     private var from = 0
     private var to = WeekHours.minutesPerDay
 
-    static let always = WeekHours()
+    package static let always = WeekHours()
     private static let minutesPerDay = Week.minutesPerDay
-    static let minutesPerWeek = 7 * minutesPerDay
+    package static let minutesPerWeek = 7 * minutesPerDay
     private static let namedHours = ["night": (22 * 60, 6 * 60), "day": (6 * 60, 22 * 60)]
 
     private init() {}
 
     /// - Parameter words: Days, hours, or days and then hours.
-    init?(_ words: [Substring]) {
+    package init?(_ words: [Substring]) {
         var rest = words[...]
         if let days = rest.first.flatMap(Self.days) {
             self.days = days
@@ -52,7 +49,7 @@ struct WeekHours: Hashable, Sendable {
     }
 
     /// Parses `6` or `06:30` into minutes since midnight.
-    static func minutes(_ text: Substring) -> Int? {
+    package static func minutes(_ text: Substring) -> Int? {
         let parts = text.split(separator: ":", omittingEmptySubsequences: false).map { UInt8($0).map(Int.init) }
         guard parts.count <= 2, let hour = parts[0], let minute = parts.count == 2 ? parts[1] : 0, minute < 60,
             hour * 60 + minute <= minutesPerDay
@@ -61,7 +58,7 @@ struct WeekHours: Hashable, Sendable {
     }
 
     /// The local minutes since Monday 00:00.
-    static func minute(of time: Instant, on clock: LocalClock) -> Int {
+    package static func minute(of time: Instant, on clock: LocalClock) -> Int {
         let minutes = time.advanced(byMicroseconds: clock.offset(at: time)).microseconds / 60_000_000
         // 1970 began on a Thursday.
         return (Int(minutes % Int64(minutesPerWeek)) + 3 * minutesPerDay + minutesPerWeek) % minutesPerWeek
@@ -69,7 +66,7 @@ struct WeekHours: Hashable, Sendable {
 
     private var length: Int { from < to ? to - from : to - from + Self.minutesPerDay }
 
-    func contains(_ minute: Int) -> Bool {
+    package func contains(_ minute: Int) -> Bool {
         days.contains {
             (minute - $0 * Self.minutesPerDay - from + 2 * Self.minutesPerWeek) % Self.minutesPerWeek < length
         }
@@ -77,14 +74,14 @@ struct WeekHours: Hashable, Sendable {
 
     /// The minutes of the week at which the hours begin, and at which they are over.
     private var starts: [Int] { days.map { ($0 * Self.minutesPerDay + from) % Self.minutesPerWeek } }
-    var ends: [Int] { starts.map { ($0 + length) % Self.minutesPerWeek } }
+    package var ends: [Int] { starts.map { ($0 + length) % Self.minutesPerWeek } }
 
-    var week: Week {
+    package var week: Week {
         let end = Self.minutesPerWeek
         return Week(starts.flatMap { [$0..<min($0 + length, end), 0..<max(0, $0 + length - end)] })
     }
 
-    func overlaps(_ other: WeekHours) -> Bool {
+    package func overlaps(_ other: WeekHours) -> Bool {
         starts.contains(where: other.contains) || other.starts.contains(where: contains)
     }
 }

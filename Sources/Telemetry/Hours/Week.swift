@@ -6,7 +6,7 @@ package struct Week: Hashable, Sendable {
     package static let never = Week([])
 
     /// Ascending. None is empty or touches another. A `RangeSet` is never specialised, and so many times slower.
-    private var spans: [Range<Int>] = []
+    private(set) var spans: [Range<Int>] = []
 
     package init(_ spans: [Range<Int>]) {
         self.spans.reserveCapacity(spans.count)
@@ -23,6 +23,8 @@ package struct Week: Hashable, Sendable {
     package var isEmpty: Bool { spans.isEmpty }
 
     package func union(_ other: Week) -> Week { Week(spans + other.spans) }
+
+    package func intersection(_ other: Week) -> Week { subtracting(Week.always.subtracting(other)) }
 
     package func subtracting(_ other: Week) -> Week {
         var rest = Week.never

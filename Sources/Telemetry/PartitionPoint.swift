@@ -1,6 +1,6 @@
 extension RandomAccessCollection {
     /// Binary search for the first element that fails `isBefore`. All elements that satisfy it must come first.
-    package func partitionPoint(where isBefore: (Element) -> Bool) -> Index {
+    @inlinable package func partitionPoint(where isBefore: (Element) -> Bool) -> Index {
         var low = startIndex
         var count = count
         while count > 0 {

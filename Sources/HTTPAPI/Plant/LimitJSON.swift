@@ -1,65 +1,12 @@
-import Gate
 import HTTPServer
-import HTTPTypes
-import Plant
 import Ports
 import Telemetry
-
-/// `/limits`: alarm thresholds that operators set on metrics.
-extension Handlers {
-    func getLimits(_ call: Call) async throws -> Answer {
-        if let device = try call.query().device() { return try await LimitReach(handlers: self).limits(of: device) }
-        let limits = try await asking { () async throws(StoreError) in try await node.catalogue.limits() }
-        var json = JSONWriter(capacity: 64 + limits.count * 200)
-        let state = plant.plant
-        let covers = await covers(of: limits, in: state)
-        json.array(limits) { $0.write(state.today($1), covers: covers[$1.id] ?? 0) }
-        return Answer(json: json, headers: [.cacheControl: "no-store"])
-    }
-
-    func putLimit(_ call: Call) async throws -> Answer {
-        let id = try Self.limitID(of: call)
-        let body = try await jsonBody(call, bytesMax: HTTPLimits.alarmBodyBytesMax)
-        let limit = try AlarmLimit(
-            id,
-            JSONObject(
-                body, members: AlarmLimit.members,
-                example: #"{"type":"temperature","devices":"fridge-*","high":8,"for":"10m"}"#))
-        try await permit { $0.owns(limit) }
-        let state = try await plant.change(by: call.caller.name) { $0.put(limit) }.plant
-        var (json, count) = (JSONWriter(), await covers(of: [limit], in: state)[id] ?? 0)
-        json.write(state.today(limit), covers: count, warning: state.conversionWarnings[id])
-        return Answer(json: json, headers: [.cacheControl: "no-store"])
-    }
-
-    func deleteLimit(_ call: Call) async throws -> Answer {
-        let id = try Self.limitID(of: call)
-        try await plant.change(by: call.caller.name) { draft in
-            guard draft.remove(FactKey(AlarmLimit.kind, id)) else {
-                throw Problem.notFound("there is no such limit: /limits lists the existing ones")
-            }
-        }
-        return Answer(.noContent)
-    }
-
-    /// The number of known series that each limit covers, by its id.
-    func covers(of limits: [AlarmLimit], in plant: PlantState) async -> [String: Int] {
-        let answers = await SeriesListing.answers(for: plant.devices(under: limits), from: node.readings)
-        return plant.coveredCounts(in: answers)
-    }
-
-    private static func limitID(of call: Call) throws(Problem) -> String {
-        guard let id = PercentCoding.decode(call.parameter, plusIsSpace: false), AlarmLimit.isID(id) else {
-            throw .badRequest("a limit's id \(AlarmLimit.idRule)")
-        }
-        return id
-    }
-}
 
 extension AlarmLimit {
     static let idRule = "must be 1 to \(idBytesMax) letters, digits, dots, hyphens and underscores"
     static let idleWarning = "this limit covers no series yet: check its type, devices and place"
-    static let members = ["type", "devices", "place", "low", "high", "is", "hysteresis", "for", "priority"]
+    static let members =
+        ["type", "devices", "place", "low", "high", "is", "hysteresis", "for", "priority"] + LimitClauses.members
 
     init(_ id: String, _ body: JSONObject) throws(Problem) {
         guard let metric = try body.metric("type") else { throw JSONObject.bad("type", "is missing") }
@@ -92,17 +39,23 @@ extension AlarmLimit {
         }
         self.init(
             id: id, metric: metric, devices: devices, place: place, low: low, high: high, states: states,
-            hysteresis: hysteresis,
-            patience: patience, priority: priority)
+            hysteresis: hysteresis, patience: patience, priority: priority, clauses: try LimitClauses(body, of: id))
     }
 }
 
-extension JSONWriter {
-    mutating func write(
-        _ limit: AlarmLimit, covers: Int?, metrics: [Metric]? = nil, converted: [ConvertedLimit]? = nil,
-        warning: String? = nil
-    ) {
-        object { json in
+/// A limit in an answer.
+struct LimitJSON {
+    private let limit: AlarmLimit
+    private let covers: Int?
+    /// For one device: its metrics that the limit covers, and those that it has in another unit.
+    var metrics: [Metric]?
+    var converted: [ConvertedLimit]?
+    var warning: String?
+
+    init(_ limit: AlarmLimit, covers: Int? = nil) { (self.limit, self.covers) = (limit, covers) }
+
+    func write(to json: inout JSONWriter) {
+        json.object { json in
             json.key("id")
             json.value(limit.id)
             json.key("type")
@@ -122,6 +75,7 @@ extension JSONWriter {
             json.value(Mute.text(limit.patience))
             json.key("priority")
             json.value(limit.priority.name)
+            limit.clauses.writeMembers(to: &json)
             if let metrics { json.member("metrics", metrics.map(\.text)) }
             if let converted {
                 json.key("converted")

@@ -1,0 +1,66 @@
+import Alerting
+import Depth
+import Plant
+import Ports
+import Simulation
+import Telemetry
+import Testing
+
+/// Defrosts, nights and stops raise no limit's alarm, and each fault reaches its own phone, while the node restarts.
+@Suite(.tags(.seeded)) struct WorkingMonthTests {
+    /// After this many minutes, the last message of a fault has gone out.
+    private static let aftermath = 20
+
+    @Test func onlyFaultsRing() {
+        let (seeds, days) = (Depth.seeds(quick: 1, deep: 8), Depth.choose(quick: 2, deep: 30))
+        for seed in seeds { #expect(Self.live(days: days, seed: seed) == [], "seed \(seed)") }
+    }
+
+    @Test func aLimitWithoutItsClausesIsFound() {
+        let plain = WorkingMonth.limits.map { $0.with(LimitClauses(kind: $0.clauses.kind)) }
+        #expect(Self.live(days: 0, seed: 1, plain).contains { $0.contains("without a fault") })
+    }
+
+    private static func start(_ limits: [AlarmLimit], sendsChanges: Bool) -> YearWorld {
+        var draft = PlantDraft(of: PlantState([]), by: nil, at: WorkingMonth.start)
+        for (device, place) in WorkingMonth.places {
+            draft.name(.place, place, of: device)
+            draft.phone(place, "only place \(place)")
+            // A sender of changes may be quiet for a weekend.
+            for metric in sendsChanges ? ["t", "defrost", "flow"] : [] {
+                draft.name(.holdsFor(Metric(unchecked: metric)), "3d", of: device)
+            }
+        }
+        for shop in ["north", "south"] { draft.name(.kind, "Freezer", of: shop) }
+        for limit in limits { draft.set(limit) }
+        let world = YearWorld(at: WorkingMonth.start, YearWorld.Habits.allCases[sendsChanges ? 1 : 0])
+        world.follow(draft.plant, Audience().following(draft.plant).adding(receiversOf: draft.plant), hasStore: true)
+        return world
+    }
+
+    /// - Returns: What went wrong.
+    private static func live(days: Int, seed: UInt64, _ limits: [AlarmLimit] = WorkingMonth.limits) -> [String] {
+        let (month, world) = (WorkingMonth(days: days, seed: seed), start(limits, sendsChanges: seed % 2 == 0))
+        var (random, wrong, rung) = (SeededGenerator(seed: ~seed), [String](), Set<Int>())
+        for minute in 0..<max(60, days * 1_440) {
+            world.values = month.values(at: minute + 1)
+            world.run(until: WorkingMonth.start.advanced(byMicroseconds: Int64(minute + 1) * WorkingMonth.minute))
+            if random.next() % 200 == 0 { world.restart() }
+            for message in exchange(&world.messages, with: []) where message.alert.what == .limit {
+                let device = message.alert.episode.series.device.text
+                let own = month.faults.firstIndex {
+                    $0.device == device && $0.minutes.lowerBound <= minute && minute < $0.minutes.upperBound + aftermath
+                }
+                let words = "\(message.ending.map { "\($0)" } ?? "the start") of \(device) in minute \(minute)"
+                if message.phone != WorkingMonth.places[device] { wrong.append("\(words) goes to \(message.phone)") }
+                if let own, message.ending == nil { rung.insert(own) }
+                if own == nil, message.ending == nil { wrong.append("\(words) comes without a fault") }
+                if let own, message.ending == .recovered, month.faults[own].minutes.contains(minute + 1) {
+                    wrong.append("\(words) comes while the fault lasts")
+                }
+            }
+        }
+        return wrong + world.findings
+            + month.faults.indices.filter { !rung.contains($0) }.map { "\(month.faults[$0]) is untold" }
+    }
+}
