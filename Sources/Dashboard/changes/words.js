@@ -1,5 +1,6 @@
 // A change of the plant, and what it leaves unguarded, in plain words.
 
+import { hoursText } from "../device/clause-words.js";
 import { heldFor, limitRule, scopeText } from "../device/limits.js";
 import { limitsOf } from "../device/requests.js";
 import { names } from "../live/names.js";
@@ -50,7 +51,7 @@ function limitText({ old, new: now }) {
   const [was, is] = [old, now].map((limit) => {
     if (!limit) return "";
     const parts = [limitRule(limit, names.unit(limit.devices, limit.type)), limit.hysteresis !== null && t`hysteresis ${limit.hysteresis}`, old && now && before !== after && scopeText(limit)];
-    parts.push(Boolean(limit.instead_of) && t("an exception to a shared limit"), Boolean(limit.advice) && t`What to do: ${isolated(limit.advice ?? "")}`);
+    parts.push(Boolean(limit.instead_of) && t("an exception to a shared limit"), Boolean(limit.advice) && old?.advice !== now?.advice && t`What to do: ${isolated(limit.advice ?? "")}`);
     return parts.filter(Boolean).join(" · ");
   });
   return difference(t`Limit of ${after ?? before}`, was, is);
@@ -99,7 +100,7 @@ export async function lossText({ device_id, device_name, type, what, limit = "",
   if (what !== "nobody") {
     const known = (await limitsOf(device_id).catch(() => [])).find(({ id }) => id === limit);
     const rule = known ? limitRule(heldFor(known, type), names.unit(device_id, type), device_id) : isolated(limit);
-    return during ? t`${series} loses the limit “${rule}” in some hours${during}.` : t`${series} loses the limit “${rule}”.`;
+    return during ? t`${series} loses the limit “${rule}” in these hours${hoursText(during)}.` : t`${series} loses the limit “${rule}”.`;
   }
   return receiver ? t`${isolated(receiver)} no longer hears of ${series}${during}.` : t`Nobody hears of ${series} any more${during}.`;
 }

@@ -59,7 +59,7 @@ export class ClauseFields {
     const others = [...new Set([other, ...neighbours(context)])].filter(Boolean);
     const part = (this.#part = {
       metric: select("while-type", "", []),
-      device: select("while-device", other, [["", t("the same equipment")], ...others.map((id) => [id, deviceText(id)])]),
+      device: select("while-device", other, [["", t("same device")], ...others.map((id) => [id, deviceText(id)])]),
       low: input("while-low", "", { size: "6" }),
       high: input("while-high", "", { size: "6" }),
       after: select("while-after", after, [["", lengthText("0m")], ...lengths(SETTLINGS, after)]),
@@ -72,7 +72,7 @@ export class ClauseFields {
     this.#rests = [field(t("Time to settle"), part.after), field(t("Longest rest"), part.restMax), element("p.editor-hint", { text: restHint })];
     this.element = element(
       "details.editor-more.limit-clauses",
-      { open: canRest(limit) || Boolean(limit.advice) },
+      { open: canRest(limit) },
       element("summary", { text: t("Only at times, and what to do") }),
       element("div", {}, field(t("Only while…"), part.metric), field(t("Measured by"), part.device), this.#states, ...this.#bounds, ...this.#rests),
       element("div", {}, field(t("Only in these hours"), part.hours), suggestions(part.hours, HOURS.map(hoursText)), element("p.editor-hint", { text: t`By the plant's clock, such as ${hoursText(HOURS[1])}.` })),

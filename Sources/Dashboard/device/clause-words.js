@@ -16,8 +16,15 @@ const SPAN = /^((mon|tue|wed|thu|fri|sat|sun)([-| ]|$))*([\d:]+-[\d:]+|night|day
 /** @param {string} length such as `10m` */
 export const lengthText = (length) => counted(Number.parseInt(length), TIME_UNITS[length.slice(-1)]);
 
-/** @param {string} hours such as `mon-fri 07:00-18:00` */
-export const hoursText = (hours) => hours.replace(/[a-z]+/gi, (word) => HOUR_WORDS.get(word.toLowerCase()) ?? word).replaceAll("-", "–");
+/**
+ * Three or more days in a row become a range.
+ * @param {string} hours such as `mon-fri 07:00-18:00`
+ */
+export function hoursText(hours) {
+  const week = [...HOUR_WORDS.keys()].join("|");
+  const ranged = hours.replace(/(?<![|-])([a-z]{3})(?:\|[a-z]{3})+\|([a-z]{3})(?![|-])/g, (days, first, last) => (week.includes(days) ? `${first}-${last}` : days));
+  return ranged.replace(/[a-z]+/gi, (word) => HOUR_WORDS.get(word.toLowerCase()) ?? word).replaceAll("-", "–");
+}
 
 /**
  * Puts hours that a person has typed into the node's words.

@@ -15,6 +15,8 @@ const newTopic = () => `starling-${[...crypto.getRandomValues(new Uint8Array(10)
 /** @type {Record<string, {words: string, start: () => string, hint: string}>} */
 const KINDS = {
   phone: { words: t("Phone (the ntfy app)"), start: () => `ntfy+https://ntfy.sh/${newTopic()}`, hint: t("Messages pass through the server in this address. ntfy.sh is a public one.") },
+  pushover: { words: "Pushover", start: () => "pushover:", hint: t("pushover:TOKEN@USER, with an application's API token and your user key.") },
+  call: { words: t("Voice call (Twilio)"), start: () => "call:", hint: t("call:ACCOUNT_SID:TOKEN@+TO?from=+FROM. With the rule “unseen for 15m”, it rings only if nobody has reacted.") },
   telegram: { words: "Telegram", start: () => "telegram:", hint: t("telegram:TOKEN@CHAT, with the bot's token and the chat's id.") },
   mail: { words: t("Mail"), start: () => "mailto:", hint: t("mailto:anna@example.org. The node needs a mail server in its setting “--smtp”.") },
   slack: { words: "Slack", start: () => "slack+https://", hint: t("slack+ and the address of an incoming webhook.") },

@@ -38,7 +38,7 @@ extension Serial {
                 #expect(try await shift.browser.audit() == [])
                 #expect(try plant.node.get("/names").text.contains("Hall 1") == false)
                 try await shift.click("button", saying: "Apply")
-                try await shift.see("<b>牛乳</b> 1 Hall 1 t (°C)", in: ".names-list tr")
+                try await shift.see("<b>牛乳</b> 1 Hall 1 – t (°C)", in: ".names-list tr")
             }
             let sheet = try await shift.browser.download { try await shift.click("button", saying: "Download") }
             #expect(sheet.name == "names.csv" && sheet.text.contains("牛乳") && sheet.text.contains("tank-2"))

@@ -3,7 +3,7 @@
 export const limits = {
   "an exception to a shared limit": "Ausnahme von einem gemeinsamen Grenzwert",
   "What to do: {}": "Was zu tun ist: {}",
-  "{} loses the limit “{}” in some hours{}.": "{} verliert den Grenzwert „{}“ zu manchen Zeiten{}.",
+  "{} loses the limit “{}” in these hours{}.": "{} verliert den Grenzwert „{}“ zu diesen Zeiten{}.",
   "freezer": "Tiefkühler",
   "Check the door and the power. If it does not cool again, move the goods to another freezer and call the service.": "Tür und Strom prüfen. Kühlt er nicht wieder, die Ware in einen anderen Tiefkühler räumen und den Kundendienst rufen.",
   "fridge": "Kühlschrank",
@@ -26,7 +26,7 @@ export const limits = {
   "all “{}” devices": "alle Geräte der Art „{}“",
   "as long as its kind is “{}”": "solange seine Art „{}“ ist",
   "is in the state": "ist im Zustand",
-  "the same equipment": "demselben Gerät",
+  "same device": "demselben Gerät",
   "automatic": "automatisch",
   "without an end": "unbegrenzt",
   "at all hours": "zu jeder Zeit",
