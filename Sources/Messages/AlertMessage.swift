@@ -95,6 +95,19 @@ package struct AlertMessage: Sendable {
         return heading + ": " + (kind == "fleet" ? incident : isOnMetric ? "\(device), \(metric)" : device)
     }
 
+    /// A locked phone may show no more than this: `Urgent alarm: Chiller 4, Shop 7: 9.2 °C`.
+    var pushTitle: String {
+        guard kind == "anomaly" || kind == "silence" else { return title }
+        let subject = heading + ": " + device + (self["place"].map { ", \($0)" } ?? "")
+        guard isOnMetric else { return subject }
+        let reading = body["present"] ?? body
+        guard end == nil, !isSilence, case .number(let number) = reading["value"],
+            reading["state"]?.text != nil || !StateWord.isCode(number)
+        else { return "\(subject): \(metric)" }
+        // Without a unit, a value does not tell what was measured.
+        return "\(subject): " + (self["unit"] == nil ? metric + " " : "") + value(of: reading)
+    }
+
     package var sentence: String {
         if isNotice {
             return ([words] + (body["lines"]?.elements ?? []).compactMap(\.text).map(Self.line)).joined(separator: "\n")

@@ -5,13 +5,21 @@ package import Telemetry
 enum JointReminder {
     static let kind = "reminder"
 
-    /// The sizes that no form cuts: of one sentence, of all sentences or the link, and of both in an SMS or at Discord.
+    /// The sizes that a form does not cut: of all sentences, of the link, and of both together.
+    struct Room {
+        var textBytesMax = 1_800
+        var linkBytesMax = 1_800
+        var bytesMax = Int.max
+    }
+
+    /// The size of one sentence.
     private static let lineBytesMax = 400
-    private static let partBytesMax = 1_800
-    private static let shortBytesMax = 1_400
+    fileprivate static let shortBytesMax = 1_400
+    /// What the title and the count of the other alarms may take.
+    fileprivate static let frameBytesMax = 100
 
     /// - Parameter count: The number of all alarms, of which `messages` are the most urgent.
-    static func body(of messages: [AlertMessage], count: Int, isShort: Bool, at now: Instant) -> JSONTree {
+    static func body(of messages: [AlertMessage], count: Int, room: Room, at now: Instant) -> JSONTree {
         guard let first = messages.first else { return .null }
         var (lines, link) = ([first.sentence.cut(toBytes: lineBytesMax)], first.acknowledgeLink)
         for message in messages.dropFirst() {
@@ -19,9 +27,8 @@ enum JointReminder {
             let token = message.acknowledgeLink?.split(separator: "/").last.map { "~\($0)" } ?? ""
             let textBytes = (lines + [line]).joined(separator: "\n").utf8.count
             let linkBytes = (link?.utf8.count ?? 0) + token.utf8.count
-            guard max(textBytes, linkBytes) <= partBytesMax, !isShort || textBytes + linkBytes <= shortBytesMax else {
-                break
-            }
+            guard textBytes <= room.textBytesMax, linkBytes <= room.linkBytesMax, textBytes + linkBytes <= room.bytesMax
+            else { break }
             lines.append(line)
             link? += token
         }
@@ -44,11 +51,17 @@ extension ReceiverAddress.Form {
         guard isRead, let tree = JSONTree(parsing: body[...]), let reminders = tree["reminders"],
             case .number(let number) = tree["count"], let count = Int(exactly: number)
         else { return read(body) }
-        let isShort =
-            switch self {
-            case .twilio, .sms, .discord: true
-            default: false
-            }
-        return read(JointReminder.body(of: read(reminders.bytes), count: count, isShort: isShort, at: now).bytes)
+        return read(JointReminder.body(of: read(reminders.bytes), count: count, room: room, at: now).bytes)
+    }
+
+    private var room: JointReminder.Room {
+        let frame = JointReminder.frameBytesMax
+        return switch self {
+        case .twilio, .sms, .discord: .init(bytesMax: JointReminder.shortBytesMax)
+        case .pushover:
+            .init(textBytesMax: PushoverMessage.sentenceBytesMax - frame, linkBytesMax: PushoverMessage.urlBytesMax)
+        case .call: .init(textBytesMax: VoiceCall.speechBytesMax - frame)
+        default: .init()
+        }
     }
 }

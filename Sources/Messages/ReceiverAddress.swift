@@ -13,7 +13,9 @@ package struct ReceiverAddress: Hashable, Sendable, CustomStringConvertible, Cus
         case telegram(chat: String)
         case pagerduty(routingKey: String)
         case mail(to: Mailbox)
+        case pushover(token: String, user: String)
         case twilio(to: String, from: String)
+        case call(to: String, from: String)
         /// Without a template the request is a GET.
         case sms(SMSTemplate?)
     }
@@ -55,7 +57,8 @@ package struct ReceiverAddress: Hashable, Sendable, CustomStringConvertible, Cus
         case "teams":
             form = .teams
             try aim(at: web(rest, like: "teams+https://…, with the address of a workflow"))
-        case "twilio": try readTwilio(rest)
+        case "twilio", "call": try readTwilio(rest, isCall: kind == "call")
+        case "pushover": try readPushover(rest)
         case "sms": try readGateway(rest)
         case "alertmanager": try readAlertmanager(rest)
         case "ntfy": try readNtfy(rest)
@@ -71,8 +74,8 @@ package struct ReceiverAddress: Hashable, Sendable, CustomStringConvertible, Cus
         default:
             throw AddressFault(
                 "comma-separated addresses that start with https://, alertmanager+http://, ntfy+https://, "
-                    + "slack+https://, discord+https://, teams+https://, sms+https://, twilio:, telegram:, "
-                    + "pagerduty: or mailto:")
+                    + "slack+https://, discord+https://, teams+https://, sms+https://, twilio:, call:, telegram:, "
+                    + "pushover:, pagerduty: or mailto:")
         }
     }
 
@@ -169,7 +172,19 @@ package struct ReceiverAddress: Hashable, Sendable, CustomStringConvertible, Cus
         try aim(at: url)
     }
 
-    private mutating func readTwilio(_ rest: String) throws(AddressFault) {
+    private mutating func readPushover(_ rest: String) throws(AddressFault) {
+        let example = "pushover:TOKEN@USER, with an application's API token and the key of a user or a group"
+        var (account, url) = try service(rest, at: "https://api.pushover.net", like: example)
+        let keys = account.split(separator: "@", omittingEmptySubsequences: false).map(String.init)
+        guard keys.count == 2, keys.allSatisfy({ Self.consists($0, of: "") }) else { throw AddressFault(example) }
+        for key in keys { secrets.insert(key) }
+        Self.append("/1/messages.json", to: &url)
+        form = .pushover(token: keys[0], user: keys[1])
+        try aim(at: url)
+    }
+
+    /// Only an SMS can come from a name.
+    private mutating func readTwilio(_ rest: String, isCall: Bool) throws(AddressFault) {
         let account = rest.prefix { $0 != "?" }
         let parts = account.split(separator: "@", omittingEmptySubsequences: false)
         let login = parts[0].split(separator: ":", omittingEmptySubsequences: false).map(String.init)
@@ -177,17 +192,18 @@ package struct ReceiverAddress: Hashable, Sendable, CustomStringConvertible, Cus
             login.allSatisfy({ Self.consists($0, of: "-_") }), let to = parts[1].removingPercentEncoding,
             Self.isPhoneNumber(to),
             let given = AddressParameters(rest.dropFirst(account.count + 1), known: ["from", "url"]),
-            let from = given["from"], Self.isPhoneNumber(from) || Self.consists(from, of: " -_")
+            let from = given["from"], Self.isPhoneNumber(from) || (!isCall && Self.consists(from, of: " -_"))
         else {
+            let kind = isCall ? "call" : "twilio"
             throw AddressFault(
-                "twilio:ACCOUNT_SID:TOKEN@+TO?from=+FROM, such as twilio:AC12…:34ab…@+15550100?from=+15550199")
+                "\(kind):ACCOUNT_SID:TOKEN@+TO?from=+FROM, such as \(kind):AC12…:34ab…@+15550100?from=+15550199")
         }
         var url = try web(given["url"] ?? "https://api.twilio.com", like: "&url=https://HOST")
-        Self.append("/2010-04-01/Accounts/\(login[0])/Messages.json", to: &url)
+        Self.append("/2010-04-01/Accounts/\(login[0])/\(isCall ? "Calls" : "Messages").json", to: &url)
         (url.user, url.password) = (login[0], login[1])
         secrets.insert(user: login[0], password: login[1])
         for number in [to, from] { secrets.insert(number) }
-        form = .twilio(to: to, from: from)
+        form = isCall ? .call(to: to, from: from) : .twilio(to: to, from: from)
         try aim(at: url)
     }
 

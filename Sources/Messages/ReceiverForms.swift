@@ -14,7 +14,9 @@ extension ReceiverAddress.Form {
         case .telegram: "telegram"
         case .teams: "teams"
         case .mail: "mail"
+        case .pushover: "pushover"
         case .twilio: "twilio"
+        case .call: "call"
         case .sms: "sms"
         }
     }
@@ -23,7 +25,7 @@ extension ReceiverAddress.Form {
     package var isRead: Bool {
         switch self {
         case .webhook, .alertmanager, .pagerduty: false
-        case .ntfy, .slack, .discord, .telegram, .teams, .mail, .twilio, .sms: true
+        case .ntfy, .slack, .discord, .telegram, .teams, .mail, .pushover, .twilio, .call, .sms: true
         }
     }
 
@@ -32,7 +34,9 @@ extension ReceiverAddress.Form {
         switch self {
         case .webhook, .alertmanager: 0
         case .pagerduty, .discord, .mail: 500_000
-        case .slack, .telegram, .ntfy, .teams, .twilio, .sms: 1_000_000
+        case .slack, .telegram, .ntfy, .teams, .twilio, .call, .sms: 1_000_000
+        // Pushover asks for five seconds between a failed request and the next.
+        case .pushover: 5_000_000
         }
     }
 
@@ -52,6 +56,8 @@ extension ReceiverAddress.Form {
         case .telegram(let chat): message.telegram(chat: chat).bytes
         case .pagerduty(let key): message.pagerDuty(routingKey: key).bytes
         case .twilio(let to, let from): message.twilio(to: to, from: from)
+        case .call(let to, let from): VoiceCall(message: message).body(to: to, from: from)
+        case .pushover(let token, let user): PushoverMessage(message: message).body(token: token, user: user)
         }
     }
 
@@ -91,7 +97,7 @@ extension AlertMessage {
     /// A later message with the same `sequence_id` replaces the earlier one on the phone.
     fileprivate func ntfy(topic: String) -> JSONTree {
         // ntfy decodes the encoded words of RFC 2047 in a title.
-        let title = title.split(separator: "=?", omittingEmptySubsequences: false).joined(separator: "= ?")
+        let title = pushTitle.split(separator: "=?", omittingEmptySubsequences: false).joined(separator: "= ?")
         return [
             "topic": .text(topic), "sequence_id": .text(digest), "title": .text(title.cut(toBytes: 250)),
             "message": .text(sentence.cut(toBytes: 2_000) + "\n" + details),
@@ -109,7 +115,7 @@ extension AlertMessage {
         ]
     }
 
-    private var isBulletin: Bool { self["title"] != nil && kind != JointReminder.kind }
+    var isBulletin: Bool { self["title"] != nil && kind != JointReminder.kind }
     private var mark: String { sign.emoji + " " }
 
     private var sign: (emoji: String, name: String) {
@@ -189,7 +195,7 @@ extension AlertMessage {
         ]
     }
 
-    private var buttons: [(label: String, url: String)] {
+    var buttons: [(label: String, url: String)] {
         [(isBulletin ? say("Open") : say("Open the alarm"), link), (say("Acknowledge"), acknowledgeLink)].compactMap {
             label, url in url.map { (label, $0) }
         }
@@ -225,6 +231,6 @@ extension AlertMessage {
     fileprivate func twilio(to: String, from: String) -> [UInt8] {
         let isService = from.hasPrefix("MG") && from.count > 2 && from.dropFirst(2).allSatisfy(\.isHexDigit)
         let fields = [("To", to), (isService ? "MessagingServiceSid" : "From", from), ("Body", sms)]
-        return Array(fields.map { "\($0)=\($1.percentEncoded)" }.joined(separator: "&").utf8)
+        return ReceiverRequest.body(ofForm: fields)
     }
 }

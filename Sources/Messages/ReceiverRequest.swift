@@ -10,6 +10,10 @@ package struct ReceiverRequest: Sendable {
 
     fileprivate static let json = "application/json"
     fileprivate static let form = "application/x-www-form-urlencoded"
+
+    static func body(ofForm fields: [(String, String)]) -> [UInt8] {
+        Array(fields.map { "\($0)=\($1.percentEncoded)" }.joined(separator: "&").utf8)
+    }
 }
 
 extension ReceiverAddress {
@@ -35,8 +39,10 @@ extension ReceiverAddress {
     package func request(telling messages: [AlertMessage], at now: Instant) -> ReceiverRequest? {
         guard case .sms(let template) = form else {
             guard let body = form.body(of: messages, at: now) else { return nil }
-            guard case .twilio = form else { return request(posting: body) }
-            return ReceiverRequest(url: url, contentType: ReceiverRequest.form, body: body)
+            return switch form {
+            case .twilio, .call, .pushover: ReceiverRequest(url: url, contentType: ReceiverRequest.form, body: body)
+            default: request(posting: body)
+            }
         }
         guard let text = messages.first?.sms else { return nil }
         let contentType: String? =

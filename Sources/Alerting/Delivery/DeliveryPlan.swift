@@ -67,7 +67,9 @@ package final class DeliveryPlan {
             return mayStart ? start(.first, for: target) : .nothing
         }
         let start = conversation.lastWord(ofAlarmOver: alarm.isOver).flatMap { $0.key.event.isEnd ? nil : $0 }
-        if mayStart {
+        // An unanswered call is withdrawn once no reminder would be sent, and must not come back as a new one.
+        let isSpared = target.isCall && conversation.messages.last?.isWithdrawn == true && !mayRemind(target)
+        if mayStart, !isSpared || (start == nil && (pause != nil || obstacle(to: target) != nil)) {
             if let start {
                 if let occasion = change(since: start, in: conversation) ?? news(since: start, in: conversation)
                     ?? (conversation.mayHaveEnded ? .returned : nil)
@@ -286,7 +288,7 @@ package final class DeliveryPlan {
                 name, .waiting, at: alert.episode.end?.advanced(byMicroseconds: delay), "its end, unless it comes back")
         case .start, .end, .nothing: break
         }
-        if let last = conversation?.lastWord {
+        if let last = conversation?.lastTold(to: target) {
             return DeliveryStatus(name, .sent, at: last.tried ?? last.created, last.key.event.isEnd ? "its end" : "")
         }
         if alert.fate == .muted { return DeliveryStatus(name, .muted) }

@@ -59,6 +59,11 @@ package struct Conversation: Hashable, Sendable {
     /// Whether the last message that has arrived is a start.
     var hasHeardStart: Bool { messages.last { $0.state == .delivered }?.key.event.isEnd == false }
 
+    /// The last word that a person or a program gets to know of.
+    func lastTold(to target: AlertTarget) -> AlertDelivery? {
+        messages.last { $0.state != .givenUp && !(target.isCall && $0.key.event.isEnd) }
+    }
+
     /// Whether the receiver may have the start of this end. Stores drop a numbered start that is long superseded, so only one
     /// that never arrived speaks against that.
     func needs(end: AlertDelivery.Key) -> Bool {

@@ -16,6 +16,15 @@ struct Conversations: Hashable, Sendable {
 
     func message(_ key: AlertDelivery.Key) -> AlertDelivery? { self[key]?.messages.first { $0.key == key } }
 
+    /// A message of 0.1 or 0.2 lacks priority and value. It is taken to have described its alert as that is now.
+    func completing(_ stored: AlertDelivery, about alert: Alert?) -> AlertDelivery {
+        guard stored.priority == nil else { return stored }
+        var whole = stored
+        let known = message(stored.key)
+        (whole.priority, whole.value) = (known?.priority ?? alert?.priority, known?.value ?? alert?.episode.value)
+        return whole
+    }
+
     mutating func add(_ message: AlertDelivery, isStored: Bool = false) {
         all[message.key.alert, default: [:]][message.key.target, default: Conversation()].merge(
             message, isStored: isStored)

@@ -106,26 +106,25 @@ struct Outbox: Hashable, Sendable {
         makeRoom(&step)
     }
 
-    /// Gives a reminder that has reached nobody the alarm's present body, or withdraws it if there is none.
+    /// Gives a reminder or a call that has reached nobody the alarm's present body, or withdraws it if there is none.
     mutating func renew(reminder key: AlertDelivery.Key, with body: [UInt8]?, _ step: Step) {
         guard let outgoing = pending[key] else { return }
         if let body { pending[key]?.delivery.body = body } else { withdraw(outgoing.delivery, step) }
+        // No later call may come to show that the phone works.
+        if isCall(key), !troubledTargets.contains(key.target) { lanes[key.target]?.failingSince = nil }
     }
+
+    private func isCall(_ key: AlertDelivery.Key) -> Bool { targets.contains { $0.id == key.target && $0.isCall } }
 
     func unheardReminder(in conversation: Conversation) -> AlertDelivery.Key? {
         guard let key = conversation.firstPending?.key, let one = pending[key] else { return nil }
-        return one.isReminder && one.isUnheard && !one.isInFlight && conversation.hasHeardStart ? key : nil
+        return one.isUnheard && !one.isInFlight && (one.isReminder && conversation.hasHeardStart || isCall(key))
+            ? key : nil
     }
 
-    /// Takes what the store knows of a message. One of 0.1 or 0.2 is taken to have described its alert as that is now.
+    /// Takes what the store knows of a message.
     mutating func learn(of stored: AlertDelivery, about alert: Alert?, at time: Instant) {
-        var message = stored
-        if message.priority == nil {
-            let known = conversations.message(stored.key)
-            (message.priority, message.value) = (
-                known?.priority ?? alert?.priority, known?.value ?? alert?.episode.value
-            )
-        }
+        var message = conversations.completing(stored, about: alert)
         let isExpired = time.microseconds(since: message.created) >= limits.givenUpAfter && !message.isUndated
         if message.state == .pending, isExpired, pending[stored.key] == nil { message.state = .givenUp }
         if message.state != .pending, pending[stored.key]?.isInFlight == false { pending[stored.key] = nil }
@@ -152,9 +151,7 @@ struct Outbox: Hashable, Sendable {
 
     private mutating func makeRoom(_ step: inout Step) {
         guard pending.count > limits.outboxMax else { return }
-        let order = pending.values.filter { !$0.isInFlight }.sorted {
-            ($0.priority, $0.delivery.created, $0.delivery.key) < ($1.priority, $1.delivery.created, $1.delivery.key)
-        }
+        let order = pending.values.filter { !$0.isInFlight }.sorted { $0.worth < $1.worth }
         for outgoing in order.prefix(max(1, limits.outboxMax / 20)) {
             giveUp(outgoing.delivery, "more than \(limits.outboxMax) wait to be delivered", &step)
         }
@@ -175,8 +172,9 @@ struct Outbox: Hashable, Sendable {
             lane.turns = pending.values.lazy.filter { $0.delivery.key.target == target.id }
                 .compactMap { [self, step] in turn(of: $0, at: step.moment) }.sorted(by: >)
         }
+        let isEngaged = target.isCall && pending.contains { $0.target == target.id && $1.receipt != nil }
         while lane.hasRoom(for: target, limits), let key = lane.turns.popLast()?.key, let outgoing = pending[key] {
-            guard !lane.requests.contains(key) else { continue }
+            guard !lane.requests.contains(key), !isEngaged || outgoing.receipt != nil else { continue }
             if isRemoved, outgoing.receipt == nil, !key.event.isEnd || conversations[key]?.needs(end: key) != true {
                 withdraw(outgoing.delivery, step)
                 continue
@@ -253,7 +251,7 @@ struct Outbox: Hashable, Sendable {
         guard var outgoing = pending[key] else { return }
         let later = conversations[key]?.messages.filter { $0.state == .pending && $0.key != key } ?? []
         let (wasWithheld, wasAwaited) = (outgoing.isWithheld, outgoing.receipt != nil)
-        let outcome = outgoing.take(answer, before: later, limits, step) { random.drawUnit() }
+        let outcome = outgoing.take(answer, before: later, isCall: isCall(key), limits, step) { random.drawUnit() }
         pending[key] = outgoing
         switch outcome {
         case .delivered:

@@ -9,7 +9,7 @@ struct Outgoing: Hashable, Sendable {
         case awaited
         case failed
         case givenUp(reason: String)
-        /// The message has not arrived or is an outdated end, and would only keep a high start waiting.
+        /// The message has not arrived or is an outdated end, and would only keep a high start or a newer call waiting.
         case replaced
     }
 
@@ -39,6 +39,8 @@ struct Outgoing: Hashable, Sendable {
     }
 
     var priority: AlarmPriority { delivery.priority ?? .low }
+    /// A full outbox gives up the least first.
+    var worth: (AlarmPriority, Instant, AlertDelivery.Key) { (priority, delivery.created, delivery.key) }
     var receipt: String? { delivery.receipt }
     var isWithheld: Bool { if case .withheld = answer { true } else { false } }
     /// Whether the last attempt is known to have reached nobody.
@@ -86,7 +88,8 @@ struct Outgoing: Hashable, Sendable {
     /// - Parameter later: The alarm's messages that wait behind this one.
     /// - Parameter jitter: Gives a number from 0 to 1, so that requests that failed together do not retry together.
     mutating func take(
-        _ new: PostAnswer, before later: [AlertDelivery], _ limits: AlertLimits, _ step: Step, jitter: () -> Double
+        _ new: PostAnswer, before later: [AlertDelivery], isCall: Bool, _ limits: AlertLimits, _ step: Step,
+        jitter: () -> Double
     ) -> Outcome {
         if receipt == nil {
             (delivery.attempts, delivery.tried, triedAt) = (delivery.attempts + 1, step.time, step.moment)
@@ -95,7 +98,7 @@ struct Outgoing: Hashable, Sendable {
         delivery.receipt = if case .queued(let receipt) = new { receipt } else { nil }
         guard case .again(let reason, _) = PostVerdict(new) else {
             let waited = step.moment.microseconds(since: triedAt)
-            if receipt != nil, later.isEmpty || waited < limits.inquiryPauses.upperBound {
+            if receipt != nil, isCall || later.isEmpty || waited < limits.inquiryPauses.upperBound {
                 let pause = min(max(waited, limits.inquiryPauses.lowerBound), limits.inquiryPauses.upperBound)
                 due = step.moment.advanced(byMicroseconds: pause)
                 return .awaited
@@ -104,6 +107,7 @@ struct Outgoing: Hashable, Sendable {
         }
         delivery.trouble = reason
         if isUnheard || delivery.key.event.isEnd, later.contains(where: \.isHighStart) { return .replaced }
+        if isUnheard, isCall, !later.isEmpty { return .replaced }
         guard delivery.attempts < limits.attemptsMax else {
             return .givenUp(reason: "\(reason); \(delivery.attempts) attempts")
         }

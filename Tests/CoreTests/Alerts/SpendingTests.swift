@@ -7,6 +7,7 @@ import Testing
 /// Joint reminders, quotas, receipts and removed receivers. The bench's clock starts at 15:00 UTC.
 struct SpendingTests {
     private static let phone = AlertTarget(id: "p", label: "", name: "phone", isRead: true)
+    private static let call = AlertTarget(id: "c", label: "", name: "boss", form: "call", isRead: true)
     private static let taken = PostAnswer.answered(status: 200, retryAfter: nil)
 
     private struct World {
@@ -143,6 +144,44 @@ struct SpendingTests {
         for device in ["a", "b"] { world.hear(device) }
         #expect(world.run(20).filter { $0 != "ask" }.sorted() == ["a graver", "b first"])
         #expect(world.run(2_400).filter { $0 != "ask" } == ["last", "last", "a+b reminder", "last"])
+    }
+
+    @Test(arguments: [true, false]) func anUnansweredCallIsRepeatedUntilItsAlarmIsSeenOrOver(isSeen: Bool) {
+        var world = World(Self.call)
+        world.service = {
+            $0 == "ask" ? .undelivered(reason: "busy") : $0.hasSuffix("end") ? Self.taken : .queued(receipt: "r")
+        }
+        let episode = world.hear("a")
+        #expect(world.run(600).filter { $0 != "ask" } == ["a first", "a reminder", "a reminder", "a reminder"])
+        #expect(world.bench.core.reachesNobody(now: world.bench.now))
+        if isSeen { world.seen = DeliveryTests.acknowledged(episode, world.bench) } else { world.hear("a", end: 600) }
+        #expect(world.run(7_200).allSatisfy { $0.hasSuffix("end") })
+        #expect(world.bench.core.pendingCount == 0 && !world.bench.core.reachesNobody(now: world.bench.now))
+    }
+
+    @Test func aCallThatRingsIsNotSentYetAndKeepsTheLine() {
+        var world = World(Self.call)
+        world.service = { _ in .queued(receipt: "r") }
+        world.hear("a", .medium)
+        _ = world.run(10)
+        for device in ["a", "b"] { world.hear(device) }
+        #expect(Set(world.run(60)) == ["ask"] && world.bench.core.pendingCount == 3)
+        world.service = { $0 == "ask" ? Self.taken : .queued(receipt: "r") }
+        #expect(world.run(90).filter { $0 != "ask" }.sorted() == ["a graver", "b first"])
+    }
+
+    @Test func theEndOfAnAlarmDoesNotMakeAMissedCallLookSent() {
+        var world = World(Self.call)
+        let alert = Alert(world.hear("a", end: 30), fate: .told)
+        var start = world.bench.start(of: alert, to: "c")
+        (start.state, start.tried) = (.givenUp, world.bench.time)
+        var end = AlertDelivery(
+            key: .init(alert: alert.id, event: .end, target: "c"), body: [], created: start.created, next: start.next)
+        end.state = .delivered
+        let plan = DeliveryPlan(
+            Alarm(alert), conversations: ["c": Conversation([start, end])], settings: world.bench.core.settings,
+            names: NameCatalogue(), at: world.bench.time)
+        #expect(plan.statuses.map(\.state) == [.held])
     }
 
     @Test(arguments: [phone, AlertTarget(id: "m", label: "", forgets: true)])

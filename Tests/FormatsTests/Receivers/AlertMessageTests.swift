@@ -6,10 +6,10 @@ import Testing
 
 /// What people read, and how each form carries it.
 @Suite struct AlertMessageTests {
-    private static let link = "https://p/seen/a%2Fb?s=x_y"
-    private static let sentence = "Milk of Tank 3 in Barn/North: 9.2 °C, above the limit of 8 °C."
+    static let link = "https://p/seen/a%2Fb?s=x_y"
+    static let sentence = "Milk of Tank 3 in Barn/North: 9.2 °C, above the limit of 8 °C."
 
-    private static var tank: [String: Any] {
+    static var tank: [String: Any] {
         [
             "device_name": "Tank 3", "place": "Barn/North", "type_name": "Milk", "unit": "°C", "value": 9.2,
             "finding": ["text": "9.2 °C, above the limit of 8 °C"], "acknowledge_url": link, "occasion": "first",
@@ -24,12 +24,12 @@ import Testing
         try #require(try ReceiverTests.messages(merged(changes)).first)
     }
 
-    private static func request(_ address: String, _ changes: [String: Any]...) throws -> ReceiverRequest {
+    static func request(_ address: String, _ changes: [String: Any]...) throws -> ReceiverRequest {
         let messages = try ReceiverTests.messages(merged(changes))
         return try #require(try ReceiverAddress(address).request(telling: messages, at: ReceiverTests.now))
     }
 
-    private static func fields(_ form: some Collection<UInt8>) -> [String: String] {
+    static func fields(_ form: some Collection<UInt8>) -> [String: String] {
         let pairs = String(decoding: form, as: UTF8.self).split(separator: "&").map { item in
             item.split(separator: "=").map { PercentCoding.decode($0, plusIsSpace: true) ?? "" }
         }

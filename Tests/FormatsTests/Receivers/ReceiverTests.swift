@@ -41,6 +41,8 @@ import Testing
         ("https://biologic.azure.com/workflows/1", "webhook", "https://biologic.azure.com/workflows/1"),
         ("twilio:AC1:T@+1555?from=+1666", "twilio", "https://api.twilio.com/2010-04-01/Accounts/AC1/Messages.json"),
         ("twilio:AC1:T@+1555?from=MG1&url=http://h:8", "twilio", "http://h:8/2010-04-01/Accounts/AC1/Messages.json"),
+        ("call:AC1:T@+1555?from=+1666", "call", "https://api.twilio.com/2010-04-01/Accounts/AC1/Calls.json"),
+        ("pushover:T@U", "pushover", "https://api.pushover.net/1/messages.json"),
         ("mailto:anna+farm@example.org", "mail", ""),
     ])
     func thePrefixChoosesTheRequest(text: String, name: String, url: String) throws {
@@ -55,6 +57,8 @@ import Testing
         "night=https://h/SECRET", "alertmanager+http://h?device=SECRET", "alertmanager+http://h?a-b=SECRET",
         "teams+h/SECRET", "webhook+SECRET", "twilio:", "twilio:AC1:SECRET@+1555", "twilio:AC1:SECRET@1555?from=+1",
         "twilio:SECRET@+1555?from=+1", "twilio:AC1/..:SECRET@+1555?from=+1", "twilio:AC1:SECRET@+1555?from=+1&x=1",
+        "pushover:SECRET", "pushover:SECRET@", "pushover:SECRET@@U", "pushover:SECRET@U?x=1", "call:",
+        "call:AC1:SECRET@+1555?from=Farm",
         "sms+https://h/?key=SECRET", "sms+https://h/#key=SECRET", #"sms+https://h/#{"SECRET":{text}}"#,
         "sms+https://SECRET:{text}@h/", "sms+https://{text}/SECRET?t={text}",
     ])
@@ -97,6 +101,7 @@ import Testing
         ("https://me:p%40ss@h", "me, p@ss, p%40ss, Basic bWU6cEBzcw==", "…, …, …, Basic …"),
         ("telegram:12:SECRET@7", "no /bot12:SECRET/", "no /bot…/"), ("pagerduty:K1", "bad key K1", "bad key …"),
         ("twilio:AC1:T0@+1555?from=+1666", "AC1:T0 to +1555", "…:… to …"),
+        ("call:AC1:T0@+1555?from=+1666", "AC1:T0 to +1555", "…:… to …"), ("pushover:T0@U0", "T0 or U0", "… or …"),
         ("https://h", "550 <a@b> no", "550 <a@b> no"),
         (#"sms+https://h#{"k":["k3y",4711],"t":"{text}"}"#, "k3y or 4711", "… or …"),
         ("sms+https://h#k=k3y&t={text}", "k3y", "…"), ("https://h/x", "", ""),

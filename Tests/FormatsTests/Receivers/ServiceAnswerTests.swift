@@ -8,7 +8,9 @@ struct ServiceAnswerTests {
     private static let twilio = "twilio:AC1:token@+15550100?from=+15550199"
 
     @Test(
-        arguments: [twilio, "ntfy+https://h/t", "discord+https://h/x", "slack+https://h/x", "telegram:1:a@-5"],
+        arguments: [
+            twilio, "ntfy+https://h/t", "discord+https://h/x", "slack+https://h/x", "telegram:1:a@-5", "pushover:T@U",
+        ],
         [3, 500])
     func theLinkOfAJointReminderCoversTheAlarmsThatItShows(text: String, count: Int) throws {
         let reminders = (0..<min(count, 20)).map { number -> JSONTree in

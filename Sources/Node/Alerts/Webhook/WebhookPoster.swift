@@ -71,13 +71,9 @@ package final class WebhookPoster: AlertPoster {
         guard let address = addresses.withLock({ $0[delivery.key.target] }) else {
             return .unanswered(reason: "unknown webhook target")
         }
-        if case .twilio = address.form, let body = JSONTree(parsing: delivery.body[...]), let id = body["receipt"]?.text
-        {
-            let answer = await ask(TwilioReport.request(about: id, to: address), of: delivery.key, address, at: time)
-            let isLast = body["is_last"] == .boolean(true)
-            return PostAnswer(TwilioReport(answer: answer, isLast: isLast) ?? (isLast ? .delivered : .underWay(id: id)))
-        }
+        if let report = await report(askedBy: delivery, address, at: time) { return PostAnswer(report) }
         let messages = address.form.messages(in: delivery.body, clock: clock, language: language, at: time)
+        if messages.first.map(address.form.skips) == true { return .answered(status: 204, retryAfter: nil) }
         if let first = messages.first, let reason = await objection(to: first, of: delivery.key, address, at: time) {
             return .withheld(reason: reason)
         }
@@ -98,8 +94,8 @@ package final class WebhookPoster: AlertPoster {
                 answer = try await client.send(call(again, of: delivery.key, to: moved, at: time))
             }
             if (200..<300).contains(answer.status) { spent.change { $0.countMessage(to: address, at: time) } }
-            if case .twilio = address.form, (200..<300).contains(answer.status),
-                let report = TwilioReport(answer: answer.body, isLast: false)
+            if (200..<300).contains(answer.status),
+                let report = TwilioReport.of(address.form, answer: answer.body, id: nil, isLast: false)
             {
                 return PostAnswer(report)
             }
@@ -108,14 +104,28 @@ package final class WebhookPoster: AlertPoster {
                     reason:
                         "the proxy in \(variable) or the receiver answered \(answer.status); check the logins of both")
             }
+            let words = words(of: answer.body, from: address, to: messages)
+            if case .pushover = address.form {
+                return PostAnswer(PushoverAnswer(status: answer.status, body: answer.body), answer.status, words: words)
+            }
             let inHeader = answer.retryAfter.flatMap { RetryAfter.microseconds($0, now: time) }
             let inBody = answer.status == 429 ? ReceiverAddress.Form.retryAfter(in: answer.body) : nil
             return .answered(
-                status: answer.status, retryAfter: [inHeader, inBody].compactMap(\.self).max(),
-                words: words(of: answer.body, from: address, to: messages))
+                status: answer.status, retryAfter: [inHeader, inBody].compactMap(\.self).max(), words: words)
         } catch {
             return .unanswered(reason: error.description)
         }
+    }
+
+    /// - Returns: nil unless the delivery is an inquiry about an SMS or a call.
+    private func report(askedBy delivery: AlertDelivery, _ address: ReceiverAddress, at time: Instant) async
+        -> TwilioReport?
+    {
+        guard address.form.isRead, let body = JSONTree(parsing: delivery.body[...]), let id = body["receipt"]?.text,
+            let request = TwilioReport.request(about: id, to: address)
+        else { return nil }
+        let answer = await ask(request, of: delivery.key, address, at: time)
+        return TwilioReport.of(address.form, answer: answer, id: id, isLast: body["is_last"] == .boolean(true))
     }
 
     /// Why the service's quota keeps a message back.
@@ -194,6 +204,17 @@ package final class WebhookPoster: AlertPoster {
 }
 
 extension PostAnswer {
+    /// A refusal counts as undelivered, which gives it the longest pauses between attempts.
+    fileprivate init(_ answer: PushoverAnswer, _ status: Int, words: String) {
+        switch answer {
+        case .overQuota: self = .answered(status: status, retryAfter: PushoverAnswer.quotaPause, words: words)
+        case .refused: self = .undelivered(reason: "Pushover refused it; check the token and the user's key: \(words)")
+        case .unclear where (200..<300).contains(status):
+            self = .unanswered(reason: "answered \(status) without Pushover's confirmation; check the address")
+        case .taken, .unclear: self = .answered(status: status, retryAfter: nil, words: words)
+        }
+    }
+
     fileprivate init(_ report: TwilioReport) {
         switch report {
         case .delivered: self = .answered(status: 200, retryAfter: nil)

@@ -73,4 +73,27 @@ private final class Answers: ChannelOutboundHandler, Sendable {
         #expect(answers[0] == .queued(receipt: "SM1"))
         #expect("\(answers[1])".hasPrefix("undelivered") && "\(answers[1])".contains("a filter took it for spam"))
     }
+
+    @Test func aCallThatNobodyAnswersIsNotCalledSentAndAnEndRingsNobody() async throws {
+        let end = Self.alarm(on: "first").dropLast() + #","end":"2026-11-22T15:09:05.000Z"}"#.utf8
+        let inquiry = AlertBody.inquiry(about: "CA1", isLast: false)
+        let (answers, requests) = try await Self.post(
+            [Self.alarm(on: "first"), inquiry, inquiry, Array(end)],
+            answering: [#"{"sid":"CA1","status":"queued"}"#, #"{"status":"ringing"}"#, #"{"status":"no-answer"}"#]
+        ) { "call:AC1:token@+15550100?from=+15550199&url=\($0)" }
+        let path = "/2010-04-01/Accounts/AC1/Calls"
+        #expect(requests == ["POST \(path).json", "GET \(path)/CA1.json", "GET \(path)/CA1.json"])
+        #expect(answers.prefix(2) == [.queued(receipt: "CA1"), .queued(receipt: "CA1")])
+        #expect(answers[2] == .undelivered(reason: "nobody answered the call") && PostVerdict(answers[3]) == .delivered)
+    }
+
+    @Test func onlyPushoversOwnConfirmationCountsAsSent() async throws {
+        let (answers, requests) = try await Self.post(
+            Array(repeating: Self.alarm(on: "first"), count: 3),
+            answering: [#"{"status":1}"#, #"{"status":0,"errors":["SECRET is invalid"]}"#, "<p>Log in</p>"]
+        ) { "pushover:token@SECRET?url=\($0)" }
+        #expect(Set(requests) == ["POST /1/messages.json"])
+        #expect(answers.map { PostVerdict($0) == .delivered } == [true, false, false])
+        #expect("\(answers[1])".hasPrefix("undelivered") && "\(answers[1])".contains("… is invalid"))
+    }
 }

@@ -1,0 +1,6 @@
+import Ports
+
+extension AlertTarget {
+    /// Whether a message rings a person up. The line takes one call at a time, and an end is noted without one.
+    var isCall: Bool { form == "call" }
+}
