@@ -113,6 +113,9 @@ package struct PlantState: Sendable {
             default: break
             }
         }
+        if news.contains(where: { $0.key.kind == PlaceCalendar.kind }) {
+            limitIndex.calendars = all(PlaceCalendar.self).byPlace
+        }
         if !entries.isEmpty || !isKnown { take(entries) }
         for device in fitted { takeFittings(of: device) }
         limitIndex.fittings = names.fittings

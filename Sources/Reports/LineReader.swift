@@ -10,12 +10,15 @@ struct LineReader: Sendable {
         fileprivate let span: Range<Instant>
         /// The whole posting of a cue, because a rest can begin before the log and outlast it.
         fileprivate var service = Instant.distantPast ..< .distantFuture
+        /// Other metrics of a cue's device, which show whether that was alive.
+        fileprivate var witnesses: [Metric] = []
         fileprivate let names: DeviceNames
         fileprivate var terms = DayLog.Terms()
         /// A line without readings is a finding only if it should have had some.
         fileprivate let isExpected: Bool
         /// For each circumstance of its limits, the series that show it.
         private(set) var cues: [Circumstance: [Order]] = [:]
+        var calendars: [(span: Range<Instant>, calendars: [PlaceCalendar])] = []
 
         init(_ posting: Posting, of row: DeviceRow, _ limits: [DatedLimit], for report: Report) {
             (series, span) = (posting.series, posting.span.clamped(to: report.span))
@@ -45,6 +48,11 @@ struct LineReader: Sendable {
                     guard let row = rows[cue.series.device], cue.span.overlaps(span) else { return nil }
                     var order = Order(cue, of: row, [], for: report)
                     (order.terms.test, order.service) = (test, cue.span)
+                    // The guarded series has gaps of its own while its device is dead.
+                    if cue.series.device != series.device {
+                        order.witnesses = Array(
+                            row.metrics.filter { $0 != cue.series.metric }.prefix(LineReader.witnessesMax))
+                    }
                     return order
                 }
             }
@@ -57,6 +65,9 @@ struct LineReader: Sendable {
     private var plantClock: LocalClock { source.localClock }
 
     private static let readersMax = 4
+    private static let witnessesMax = 4
+    /// A cue that reports within so many microseconds of its device's other metrics stopping has outlived them.
+    private static let outlivedWithin = CalendarUnit.hour.length
     private static let highlightsMax = 6
     /// A chart has so many columns. The excursion takes the middle half.
     private static let chartWidth: Int64 = 60
@@ -106,24 +117,48 @@ struct LineReader: Sendable {
 
     /// The order's limits, without the times in which they did not apply.
     private func resting(_ order: Order) async throws(StoreError) -> [DatedLimit] {
-        var (limits, pauses) = (order.terms.limits, [Circumstance: TimeSpans]())
+        var (limits, pauses) = (order.terms.limits, [Circumstance: CuePauses]())
         for (circumstance, cues) in order.cues {
             for cue in cues {
                 var terms = cue.terms
                 terms.errorCodes = try await source.usual(of: cue.series, at: report.made).errorCodes
                 var log = try await source.fill(DayLog(days: [cue.span], terms), from: cue.series)
                 log.finish(at: report.made)
-                pauses[circumstance] = log.pauses.clamped(to: cue.service).union(pauses[circumstance] ?? TimeSpans())
+                let alive = TimeSpans([cue.service]).subtracting(try await silences(of: cue))
+                pauses[circumstance, default: CuePauses()].add(log.pauses, within: alive)
             }
         }
         // An excursion may begin before the log, and its delay may run out after it.
         let from = order.span.lowerBound.advanced(byMicroseconds: -AlarmLimit.patienceMax)
         let times = from...order.span.upperBound.advanced(byMicroseconds: AlarmLimit.patienceMax)
         for (index, clauses) in limits.map(\.limit.clauses).enumerated() where clauses.canRest {
-            let own = clauses.circumstance.flatMap { pauses[$0] } ?? TimeSpans()
-            limits[index].rest(in: Rests(of: clauses, pauses: own, on: plantClock).spans(around: times))
+            let own = clauses.circumstance.flatMap { pauses[$0] } ?? CuePauses()
+            let rests = order.calendars.filter { $0.span.overlaps(times) }.flatMap { span, calendars in
+                Rests(of: clauses, pauses: own, calendars: calendars, on: plantClock).spans(around: times).clamped(
+                    to: span
+                ).all
+            }
+            limits[index].rest(in: TimeSpans(rests))
         }
         return limits
+    }
+
+    /// The times in which a cue's whole device was silent. A value that is sent only on change does not hold through those.
+    private func silences(of cue: Order) async throws(StoreError) -> TimeSpans {
+        var common: TimeSpans?
+        for metric in cue.witnesses where common?.isEmpty != true {
+            var log = try await source.fill(
+                DayLog(days: [cue.span], DayLog.Terms()), from: Series(device: cue.series.device, metric: metric))
+            log.finish(at: report.made)
+            if !log.hasOnlyStates { common = common?.intersection(TimeSpans(log.gaps)) ?? TimeSpans(log.gaps) }
+        }
+        var silences = TimeSpans()
+        for gap in common?.all ?? [] {
+            let next = try await source.firstReading(of: cue.series, in: gap)
+            guard next?.microseconds(since: gap.lowerBound) ?? .max > Self.outlivedWithin else { continue }
+            silences.append(gap.lowerBound..<(next ?? gap.upperBound))
+        }
+        return silences
     }
 
     /// The gravest and longest excursions. Each series has its turn before any has a second, and measurements precede contacts.

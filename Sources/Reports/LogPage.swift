@@ -33,8 +33,8 @@ struct LogPage {
     var tables: [Document.Table] {
         let signature = Document.Table(
             "", [say("Checked by"), say("Date"), say("Signature")], [[.blank, .blank, .blank]])
-        return [highlights] + [further].filter { !$0.rows.isEmpty } + [gaps, lists.corrections, signature]
-            + [rests].filter { !$0.rows.isEmpty } + [otherAlarms, lists.notesAndWork] + grids
+        return [highlights] + [further, rests].filter { !$0.rows.isEmpty } + [gaps, lists.corrections, signature]
+            + [otherAlarms, lists.notesAndWork] + grids
     }
 
     private func length(_ microseconds: Int64) -> String {

@@ -31,7 +31,10 @@ package struct ReportWriter: Sendable {
         let limits = try await PastLimits(state, from: plant)
         var changes = LimitChanges(limits, in: span)
         let postings = try await postings(in: &scope, past, state.names.fittings)
-        let orders = try await orders(for: postings.prefix(Self.seriesMax), in: report, past, cues: limits.cueDevices) {
+        let orders = try await orders(
+            for: postings.prefix(Self.seriesMax), in: report, past, cues: limits.cueDevices,
+            try await PastCalendars(state, from: plant)
+        ) {
             changes.add($0)
         }
         report.names = state.names.applying(orders.flatMap(\.entries))
@@ -65,7 +68,8 @@ package struct ReportWriter: Sendable {
                 .filter { $0.span.overlaps(span) && $0.isCurrent(fittings) }.map { ($0, row) }
         }
         let cues = Set(limits.values.compactMap(\.clauses.circumstance?.device).flatMap(fittings.relatives))
-        let orders = try await orders(for: postings[...], in: report, past, cues: cues) { posting in
+        let orders = try await orders(for: postings[...], in: report, past, cues: cues, PastCalendars(presentOf: state))
+        { posting in
             limits[posting.series].map { [DatedLimit($0)] } ?? []
         }
         let lines = Dictionary(
@@ -78,13 +82,14 @@ package struct ReportWriter: Sendable {
     /// - Parameter cues: The devices that the limits' circumstances may name.
     private func orders(
         for postings: ArraySlice<(Posting, DeviceRow)>, in report: Report, _ past: PastNames, cues: Set<DeviceID>,
-        limits: (Posting) -> [DatedLimit]
+        _ calendars: PastCalendars, limits: (Posting) -> [DatedLimit]
     ) async throws(StoreError) -> [LineReader.Order] {
         let rows = try await rows(of: cues).merging(postings.map { ($1.device, $1) }) { $1 }
         var orders: [LineReader.Order] = []
         for (posting, row) in postings {
             var order = LineReader.Order(posting, of: row, limits(posting), for: report)
             try await order.findCues(of: posting, in: past, rows, source, for: report)
+            order.calendars = calendars.of(posting)
             orders.append(order)
         }
         return orders

@@ -46,6 +46,11 @@ package struct LocalClock: Hashable, Sendable {
         return guess.advanced(byMicroseconds: offset(at: start) - offset(at: guess))
     }
 
+    /// When the local clocks show what those of UTC do at this time.
+    func time(showing shown: Instant) -> Instant {
+        shown.advanced(byMicroseconds: -offset(at: shown.advanced(byMicroseconds: -offset(at: shown))))
+    }
+
     /// The UTC offset at a time, in microseconds.
     package func offset(at time: Instant) -> Int64 {
         guard let newest = changes.last else { return first }

@@ -9,19 +9,21 @@ struct CueSieve {
     private let valid: ValidRange?
     private let codes: [Double]
     private let holding: Holding?
+    private let isDropped: Bool
 
     /// A reading that a call has brought may wait so many microseconds for its slot.
     private static let judgedWithin: Int64 = 60_000_000
 
     init(_ cue: Cue, _ state: SeriesState?, _ models: ModelRegistry) {
         (self.cue, self.state, codes) = (cue, state, state?.detector.errorCodes ?? [])
+        isDropped = models.roles.role(of: cue.series) == .dropped
         (valid, holding) = (models.roles.validRange(of: cue.series), models.roles.holding(of: cue.series))
     }
 
     /// A sensor's error says nothing, so the limit applies.
     func word(for value: Double) -> CueTrack.Run.Word {
         let isError = codes.contains(value) || (valid?.contains(value) == false && !StateWord.isCode(value))
-        return !isError && cue.test.fails(value) ? .failed : .given
+        return isError ? .unknown : cue.test.isPassed(by: value).map { $0 ? .given : .failed } ?? .unknown
     }
 
     /// Makes the end of a track agree with the series' state.
@@ -43,7 +45,9 @@ struct CueSieve {
         // A sender of changes holds its value while its device is alive.
         let repeats = holding.map { $0 != .untilChange } ?? (track.step > 0 || rhythm.isRegular)
         let waited = now.microseconds(since: state.heardAt)
-        if state.isSilenceNoticed || state.vigil?.silence != nil || (repeats && waited > rhythm.silentAfter) {
+        let hasEnded = isDropped || state.vigil?.struckAt == time || state.vigil?.restedAt != nil
+        if hasEnded || state.isSilenceNoticed || state.vigil?.silence != nil || (repeats && waited > rhythm.silentAfter)
+        {
             track.fallSilent(at: state.isAwaited ? wall : min(wall, time.advanced(byMicroseconds: waited)))
         } else if !repeats, !state.isAwaited || state.isResumed {
             track.resume()

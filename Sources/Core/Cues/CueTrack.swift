@@ -10,6 +10,8 @@ package struct CueTrack: Hashable, Sendable {
             case failed = 1
             /// No reading, but the time from which the one before no longer counts.
             case silent = 2
+            /// A sensor's error, or a word that says nothing.
+            case unknown = 3
         }
 
         package var first: Instant
@@ -42,10 +44,10 @@ package struct CueTrack: Hashable, Sendable {
     var newest: Instant? { runs.last { $0.word != .silent }?.last }
     var present: Run.Word? { runs.last?.word }
 
-    var pauses: TimeSpans {
-        var pauses = TimeSpans()
-        for (run, end) in zip(runs, runs.dropFirst().map(\.first) + [.distantFuture]) where run.word == .failed {
-            pauses.append(run.first..<end)
+    var pauses: CuePauses {
+        var pauses = CuePauses()
+        for (run, end) in zip(runs, runs.dropFirst().map(\.first) + [.distantFuture]) {
+            if run.word == .failed { pauses.add(run.first..<end) } else if run.word == .given { pauses.end() }
         }
         return pauses
     }

@@ -27,8 +27,6 @@ package struct CueWatch: Sendable {
     /// In microseconds: an owner repeats a pause so often, and a pause that nobody repeats ends after so long.
     private static let repeatEvery: Int64 = 20_000_000
     private static let trustedFor: Int64 = 90_000_000
-    /// A new owner reads so many microseconds more than its limits need, for the readings that are checked again.
-    private static let margin = CalendarUnit.hour.length
 
     private var index = CueIndex()
     private var entries: [Cue: Entry] = [:]
@@ -48,8 +46,10 @@ package struct CueWatch: Sendable {
         let old = exchange(&models.limits, with: limits)
         models.limits.situation = old.situation
         models.limits.situation.clock = models.clock
-        guard limits.circumstantial != old.circumstantial else { return }
-        let known = exchange(&index, with: CueIndex(limits.circumstantial.values)).circumstances
+        var known = index.circumstances
+        if limits.circumstantial != old.circumstantial { index = CueIndex(limits.circumstantial.values) }
+        // After a replacement, another sensor may be the cue.
+        if !known.isEmpty, limits.fittings != old.fittings { known = [] }
         for new in index.circumstances.subtracting(known) { models.limits.situation.awaited[new] = wall }
     }
 
@@ -92,7 +92,7 @@ package struct CueWatch: Sendable {
         }
     }
 
-    /// - Returns: A cue, and the times whose stored readings `take` needs.
+    /// - Returns: A cue, and the times whose stored readings `take` needs, after the last one before them.
     package mutating func nextUnread() -> (cue: Cue, span: Range<Instant>)? {
         guard let (cue, from) = unread.popFirst() else { return nil }
         return (cue, from..<max(from, entries[cue]?.track.newest ?? from))
@@ -151,9 +151,11 @@ package struct CueWatch: Sendable {
         if !changes.isEmpty { exchange(&changes, with: CueChanges()).wake(&slots, models, at: wall) }
     }
 
+    /// Readings of up to a day ago may still be judged, or checked again.
     private mutating func ask(for cue: Cue, _ need: CueIndex.Need, before time: Instant) {
         let from = max(
-            entries[cue]?.track.newest ?? .distantPast, time.advanced(byMicroseconds: -need.reach - Self.margin))
+            entries[cue]?.track.newest ?? .distantPast,
+            time.advanced(byMicroseconds: -need.reach - ReadingBatch.bufferedAgeMax))
         if unread.count < Self.cuesMax { unread[cue] = min(from, unread[cue] ?? from) }
     }
 
@@ -180,11 +182,11 @@ package struct CueWatch: Sendable {
 
     private mutating func publish(_ track: CueTrack, of cue: Cue, _ need: CueIndex.Need, _ models: inout ModelRegistry)
     {
-        let (old, pauses) = (models.limits.situation.pauses[cue] ?? TimeSpans(), track.pauses)
+        let (old, pauses) = (models.limits.situation.pauses[cue] ?? CuePauses(), track.pauses)
         guard old != pauses else { return }
-        models.limits.situation.pauses[cue] = pauses.isEmpty ? nil : pauses
+        models.limits.situation.pauses[cue] = pauses.spans.isEmpty ? nil : pauses
         // The pauses before the track's start have only been forgotten.
-        let known = old.clamped(to: (track.runs.first?.first ?? .distantFuture) ..< .distantFuture)
-        changes.note(cue, need, appliesFrom: known.subtracting(pauses).all.first?.lowerBound)
+        let known = old.spans.clamped(to: (track.runs.first?.first ?? .distantFuture) ..< .distantFuture)
+        changes.note(cue, need, appliesFrom: known.subtracting(pauses.spans).all.first?.lowerBound)
     }
 }

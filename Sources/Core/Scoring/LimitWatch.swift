@@ -28,6 +28,10 @@ struct LimitWatch: Hashable, Sendable {
 
     private init(breaches: [Breach]) { self.breaches = breaches }
 
+    /// Only a change of what is saved counts as a change.
+    static func == (one: LimitWatch, other: LimitWatch) -> Bool { one.breaches == other.breaches }
+    func hash(into hasher: inout Hasher) { hasher.combine(breaches) }
+
     var isBreached: Bool { !breaches.isEmpty }
     /// Whether the value is beyond a limit, even if that does not apply now.
     var isBeyond: Bool { isBreached || _dormant.hasValue }
@@ -95,7 +99,8 @@ struct LimitWatch: Hashable, Sendable {
             breach.since = breach.since <= until ? last.upperBound : time
             return true
         }
-        breach.since = min(max(breach.since, present.lowerBound), until)
+        // The limit may get a cue that knows nothing of this rest, and its `for` must then start anew.
+        breach.since = until
         let others = dormant ?? Dormant()
         dormant = Dormant(breaches: others.breaches + [breach], until: min(others.until, present.upperBound))
         return false

@@ -62,11 +62,14 @@ struct Recheck: Hashable, Sendable {
             return !isCut
         }
         let unknown = known.filter { limit in
-            !limit.holds(first.value) && !limits.runs.contains { $0.limit == limit.id }
+            !limit.holds(first.value) && limit.applies(at: first.time) && !limits.runs.contains { $0.limit == limit.id }
         }
         let breach = earlier.reversed().prefix { point in
             point.time > floor
-                && unknown.contains { !$0.holds(point.value) && $0.isAbove(point.value) == $0.isAbove(first.value) }
+                && unknown.contains {
+                    !$0.holds(point.value) && $0.isAbove(point.value) == $0.isAbove(first.value)
+                        && $0.applies(at: point.time)
+                }
         }
         guard let start = breach.last?.time else { return true }
         (from, limits) = (start, limits.begun(by: start))

@@ -23,9 +23,10 @@ struct LimitRoutes {
 
     func put(_ call: Call) async throws -> Answer {
         let limit = try await limit(try Self.id(of: call), in: call)
+        let visible = limit.clauses.insteadOf == nil ? nil : try await (handlers.node as? PlaceView)?.limits()
         let state = try await handlers.plant.change(by: call.caller.name) { draft in
             // An exception may outlast its limit, but a new one with an unknown id is a slip.
-            if let id = limit.clauses.insteadOf, draft.plant.limit(id) == nil,
+            if let id = limit.clauses.insteadOf, !(visible?.contains { $0.id == id } ?? (draft.plant.limit(id) != nil)),
                 draft.plant.limit(limit.id)?.clauses.insteadOf != id
             {
                 throw JSONObject.bad("instead_of", "must be the id of another limit: /limits lists them")
@@ -33,7 +34,7 @@ struct LimitRoutes {
             draft.put(limit)
         }.plant
         var shown = LimitJSON(state.today(limit), covers: await covers(of: [limit], in: state)[limit.id] ?? 0)
-        shown.warning = state.conversionWarnings[limit.id]
+        shown.warning = state.conversionWarnings[limit.id] ?? state.stateWarning(on: limit)
         var json = JSONWriter()
         shown.write(to: &json)
         return Answer(json: json, headers: [.cacheControl: "no-store"])

@@ -5,18 +5,18 @@ import Plant
 import Ports
 import Telemetry
 
-/// `/places`: lists, renames and moves places.
+/// `/places`: lists, renames and moves places, and sets their calendars.
 struct PlaceRoutes {
     let handlers: Handlers
 
     func list(_: Call) async throws -> Answer {
-        let tree = PlaceTree(
-            try await handlers.asking { () async throws(StoreError) in try await handlers.plant.freshPlant() })
+        let plant = try await handlers.asking { () async throws(StoreError) in try await handlers.plant.freshPlant() }
+        let tree = PlaceTree(plant)
         let formers = Dictionary(grouping: tree.forwards) { Place($0.value) }
         var json = JSONWriter()
         json.array(tree.all.filter { isVisible($0.path) }) { json, place in
             json.object { json in
-                write(place, in: tree, to: &json)
+                write(place, in: tree, plant, to: &json)
                 json.member("former_paths", (formers[place.place] ?? []).map(\.key.text).sorted())
             }
         }
@@ -25,26 +25,38 @@ struct PlaceRoutes {
 
     func patch(_ call: Call) async throws -> Answer {
         let id = try call.name()
-        let body = try await handlers.patch(
-            call, members: ["name", "parent", "path"], example: #"{"name":"Cold room"}"#)
+        let (body, calendar): (JSONObject?, CalendarPatch)
+        if let file = try await CalendarPatch(fileIn: call, handlers) {
+            (body, calendar) = (nil, file)
+        } else {
+            let members = ["name", "parent", "path"] + CalendarPatch.members
+            let object = try await handlers.patch(call, members: members, example: #"{"name":"Cold room"}"#)
+            (body, calendar) = (object, try CalendarPatch(object))
+        }
         var path = ""
         let draft = try await handlers.plant.change(by: call.caller.name) { draft in
             let tree = PlaceTree(draft.plant)
             guard let place = tree[id: id], isVisible(place.path) else { throw PlantRefusal.unknownPlace }
-            path = try self.path(of: place, after: body, in: tree)
+            path = try body.map { try self.path(of: place, after: $0, in: tree) } ?? place.path
             // A refusal of the move would tell which other places exist.
             guard isVisible(path) else { throw Problem.otherPlaces }
             try draft.move(place: id, to: path)
+            try calendar.apply(to: path, in: &draft)
         }
         let tree = PlaceTree(draft.plant)
-        return handlers.secret { json in if let place = tree[Place(path)] { write(place, in: tree, to: &json) } }
+        return handlers.secret { json in
+            if let place = tree[Place(path)] { write(place, in: tree, draft.plant, to: &json) }
+            if let skipped = calendar.skipped { json.member("skipped", skipped) }
+        }
     }
 
     private func path(of place: PlaceTree.Entry, after body: JSONObject, in tree: PlaceTree)
         throws(Problem) -> String
     {
         if body.names.contains("path") {
-            guard body.names.count == 1 else { throw JSONObject.bad("path", "cannot be combined with name or parent") }
+            guard !body.names.contains("name"), !body.names.contains("parent") else {
+                throw JSONObject.bad("path", "cannot be combined with name or parent")
+            }
             return try Self.text("path", in: body)
         }
         var levels = Place.levels(of: place.path)
@@ -75,7 +87,7 @@ struct PlaceRoutes {
 
     private func isVisible(_ path: String) -> Bool { (handlers.node as? PlaceView)?.has(Place(path)) ?? true }
 
-    private func write(_ place: PlaceTree.Entry, in tree: PlaceTree, to json: inout JSONWriter) {
+    private func write(_ place: PlaceTree.Entry, in tree: PlaceTree, _ plant: PlantState, to json: inout JSONWriter) {
         let parent = tree[place.place.parent].flatMap { isVisible($0.path) ? $0.id : nil }
         json.member("id", place.id)
         json.member("path", place.path)
@@ -84,5 +96,8 @@ struct PlaceRoutes {
         json.value(parent)
         json.key("devices")
         json.value(place.devicesCount)
+        guard let calendar = plant.limitIndex.calendars[place.place] else { return }
+        json.member("open", calendar.open?.text)
+        json.member("holidays", calendar.holidays.map(\.text))
     }
 }

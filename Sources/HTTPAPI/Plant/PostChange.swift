@@ -50,7 +50,9 @@ struct PostChange {
         let covers = await LimitRoutes(handlers: handlers).covers(of: limits, in: draft.plant)
         wanted.warnings += limits.filter { covers[$0.id] == nil }.map { "\($0.id): \(AlarmLimit.idleWarning)" }
         let converted = draft.plant.conversionWarnings
-        wanted.warnings += limits.compactMap { limit in converted[limit.id].map { "\(limit.id): \($0)" } }
+        wanted.warnings += limits.compactMap { limit in
+            (converted[limit.id] ?? draft.plant.stateWarning(on: limit)).map { "\(limit.id): \($0)" }
+        }
         return handlers.secret { json in
             json.key("edits_total")
             json.value(draft.edits.count)

@@ -29,7 +29,7 @@ package struct CueRounds {
     /// A circumstance is awaited until all nodes have had the time to learn of it, and at most for a minute.
     private static let awaitedRounds = 5...120
     /// The most that one round reads from the store, and asks of one peer.
-    private static let storedPagesMax = 32
+    private static let storedPagesMax = 256
     private static let peerPagesMax = 16
 
     /// Runs until it is cancelled.
@@ -87,16 +87,31 @@ package struct CueRounds {
     private static func readStored(on owner: isolated Scoring) async {
         var pagesCount = 0
         while pagesCount < storedPagesMax, owner.store.isReachable, let (cue, span) = owner.cues.nextUnread() {
-            var page: [HistoryPoint] = []
-            repeat {
-                pagesCount += 1
-                page =
-                    (try? await owner.store.history(
-                        of: cue.series, from: span.lowerBound, to: span.upperBound, after: page.last,
-                        limit: SlotCore.pointsMax)) ?? []
-                let slot = owner.slot(of: cue.series.device)
-                owner.cues.take(stored: page, of: cue, in: slot, &owner.models, now: owner.clock.moment)
-            } while page.count == SlotCore.pointsMax
+            pagesCount += (try? await read(cue, in: span, on: owner)) ?? 1
         }
+    }
+
+    /// - Returns: The number of pages.
+    private static func read(_ cue: Cue, in span: Range<Instant>, on owner: isolated Scoring) async throws -> Int {
+        let store = owner.store
+        func take(_ points: [HistoryPoint]) {
+            let slot = owner.slot(of: cue.series.device)
+            owner.cues.take(stored: points, of: cue, in: slot, &owner.models, now: owner.clock.moment)
+        }
+        var (page, count) = ([HistoryPoint](), 0)
+        repeat {
+            page = try await store.history(
+                of: cue.series, from: span.lowerBound, to: span.upperBound, after: page.last, limit: SlotCore.pointsMax)
+            // The value of a sender of changes may have held for weeks.
+            if count == 0, page.first?.time.microseconds(since: span.lowerBound) ?? .max > Course.gapMin {
+                let earlier = try await ReadingSearch.points(of: cue.series, before: span.lowerBound) {
+                    try await store.history(of: $0, from: $1, to: span.lowerBound, after: nil, limit: $2)
+                }
+                take(earlier.suffix(1))
+            }
+            take(page)
+            count += 1
+        } while page.count == SlotCore.pointsMax
+        return count
     }
 }

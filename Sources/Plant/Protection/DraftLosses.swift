@@ -156,6 +156,8 @@ package struct DraftLosses: Sendable {
         // A replacement may edit limits, but its purpose is to keep them.
         guard loss.handedOver.isEmpty else { return Cover() }
         if after.plant.names.roles.chosenRole(of: series) == .dropped { return loss.cover }
+        // Whoever shortens the opening hours means their limits to follow.
+        if !edited.isEmpty, edited.allSatisfy({ $0.kind == PlaceCalendar.kind }) { return loss.cover }
         func isEdited(_ hearer: Hearer) -> Bool {
             switch hearer {
             case .page: false
@@ -176,7 +178,8 @@ package struct DraftLosses: Sendable {
 extension AlarmLimit {
     fileprivate func hasReach(of old: AlarmLimit) -> Bool {
         selector == old.selector && priority == old.priority && (low != nil || old.low == nil)
-            && (high != nil || old.high == nil) && week == old.week && clauses.insteadOf == old.clauses.insteadOf
+            && (high != nil || old.high == nil) && clauses.hours == old.clauses.hours
+            && clauses.insteadOf == old.clauses.insteadOf
     }
 }
 

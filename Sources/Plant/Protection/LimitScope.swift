@@ -50,7 +50,9 @@ extension PlantState {
     }
 
     package func devices(withOtherLimitsThanIn former: PlantState) -> Set<DeviceID>? {
-        guard former.isKnown, names.fittings == former.names.fittings else { return nil }
+        guard former.isKnown, names.fittings == former.names.fittings,
+            limitIndex.calendars == former.limitIndex.calendars
+        else { return nil }
         let ids = limitsByID.keys(differingFrom: former.limitsByID)
         return devices(under: ids.compactMap(limit) + ids.compactMap(former.limit))?
             .union(names.places.keys(differingFrom: former.names.places))

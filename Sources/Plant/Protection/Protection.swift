@@ -183,5 +183,5 @@ extension Protection.Gap {
 }
 
 extension AlarmLimit {
-    var week: Week { clauses.hours?.week ?? .always }
+    fileprivate var week: Week { rests?.week ?? .always }
 }

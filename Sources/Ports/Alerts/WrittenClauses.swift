@@ -38,7 +38,10 @@ extension LimitClauses {
         if let text = try line("hours") {
             hours = LimitHours(text)
             guard hours != nil else {
-                throw written.fault(in: "hours", "must be like mon-fri 07:00-18:00, or several such with commas")
+                throw written.fault(
+                    in: "hours",
+                    "must be like mon-fri 07:00-18:00 or mon|wed 8-12, or several such with commas and whole days last, or open or closed"
+                )
             }
         }
         if let other = try written.object("while", of: Circumstance.members) { circumstance = try Circumstance(other) }
@@ -59,7 +62,10 @@ extension LimitClauses {
     package func words(in say: Language) -> [String] {
         let parts = [
             kind.map { say("kind \($0)") }, insteadOf.map { say("instead of \($0)") },
-            hours.map { say("only \($0.text)") }, circumstance?.words(in: say),
+            hours.map {
+                $0.opening == nil
+                    ? say("only \($0.text)") : $0.opening == .open ? say("only while open") : say("only while closed")
+            }, circumstance?.words(in: say),
         ]
         return parts.compactMap(\.self)
     }
@@ -91,7 +97,8 @@ extension Circumstance {
         var restMax = try length("at_most", or: Self.endless)
         if try written.text("at_most") == nil, Self.isDefrost(metric, test) {
             restMax = min(Self.defrostMax + settling, Self.lengthMax)
-        } else if restMax ?? .max <= settling {
+        }
+        if restMax ?? .max <= settling {
             throw written.fault(in: "at_most", "includes `after`, and so must be longer")
         }
         self.init(of: try name("device_id"), metric, test, settling: settling, restMax: restMax)
@@ -100,7 +107,7 @@ extension Circumstance {
     private static func isDefrost(_ metric: Metric, _ test: Test) -> Bool {
         let name = metric.text.lowercased()
         let isNamed = name.indices.contains { name[$0...].hasPrefix("defrost") || name[$0...].hasPrefix("abtau") }
-        return isNamed && test.fails(1) && !test.fails(0)
+        return isNamed && test.isPassed(by: 1) == false && test.isPassed(by: 0) == true
     }
 
     fileprivate func writeMembers(to json: inout JSONWriter) {

@@ -39,7 +39,7 @@ package struct DayLog: ReadingSink {
     package private(set) var gaps: [Range<Instant>] = []
     package private(set) var excursions: [Excursion] = []
     /// The times in which the values failed `terms.test`, also those around the range.
-    package private(set) var pauses = TimeSpans()
+    package private(set) var pauses = CuePauses()
     /// The number of a sensor's errors, which count as no reading.
     package private(set) var errorsCount = 0
     /// Whether every value was 0, 1 or a word.
@@ -130,7 +130,11 @@ package struct DayLog: ReadingSink {
     }
 
     private mutating func check(_ stay: Course.Stay) {
-        if terms.test?.fails(stay.value) == true, pauses.all.count < Self.pausesMax { pauses.append(stay.span) }
+        switch terms.test?.isPassed(by: stay.value) {
+        case false? where pauses.spans.all.count < Self.pausesMax: pauses.add(stay.span)
+        case true?: pauses.end()
+        default: break
+        }
         var parts: [(span: Range<Instant>, place: Int)] = []
         for (place, one) in terms.limits.enumerated() where !one.limit.holds(stay.value) {
             for span in one.spans.touching(stay.span.lowerBound...stay.span.upperBound) where span.overlaps(stay.span) {

@@ -1,7 +1,12 @@
-/// The local hours in which a limit applies: those of a rule, or several with commas between them.
+/// The local hours in which a limit applies: those of a rule, several with commas between them, or a word for those of its place.
 package struct LimitHours: Hashable, Sendable {
+    /// Raw values are stored and in the API.
+    package enum Opening: String, Sendable { case open, closed }
+
     package let text: String
+    /// All hours for an `opening`.
     package let week: Week
+    package let opening: Opening?
 
     private static let bytesMax = 256
     private static let weekLength = 7 * CalendarUnit.day.length
@@ -9,9 +14,16 @@ package struct LimitHours: Hashable, Sendable {
     private static let weeksMax: Int64 = 60
 
     package init?(_ text: String) {
+        opening = Opening(rawValue: text)
+        guard opening == nil else {
+            (self.text, week) = (text, .always)
+            return
+        }
         let parts = text.split(separator: ",", omittingEmptySubsequences: false).map { $0.split(separator: " ") }
         let hours = parts.compactMap(WeekHours.init)
-        guard text.utf8.count <= Self.bytesMax, hours.count == parts.count else { return nil }
+        // Whoever writes `mon,wed 8-12` does not mean all of Monday.
+        let isDoubtful = zip(hours, parts.dropFirst()).contains { $0.isOfWholeDays && $1.count > 1 }
+        guard text.utf8.count <= Self.bytesMax, hours.count == parts.count, !isDoubtful else { return nil }
         self.text = parts.map { $0.joined(separator: " ") }.joined(separator: ", ")
         week = hours.reduce(.never) { $0.union($1.week) }
     }
@@ -37,8 +49,6 @@ package struct LimitHours: Hashable, Sendable {
     }
 
     private static func time(_ minute: Int, inWeek number: Int64, on clock: LocalClock) -> Instant {
-        let shown = Instant(microseconds: firstMonday + number * weekLength + Int64(minute) * 60_000_000)
-        let guess = shown.advanced(byMicroseconds: -clock.offset(at: shown))
-        return shown.advanced(byMicroseconds: -clock.offset(at: guess))
+        clock.time(showing: Instant(microseconds: firstMonday + number * weekLength + Int64(minute) * 60_000_000))
     }
 }

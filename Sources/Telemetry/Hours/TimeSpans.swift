@@ -30,6 +30,8 @@ package struct TimeSpans: Hashable, Sendable {
 
     package func union(_ other: TimeSpans) -> TimeSpans { other.isEmpty ? self : TimeSpans(all + other.all) }
 
+    package func intersection(_ other: TimeSpans) -> TimeSpans { subtracting(subtracting(other)) }
+
     package func subtracting(_ other: TimeSpans) -> TimeSpans {
         var rest = TimeSpans()
         for span in all {

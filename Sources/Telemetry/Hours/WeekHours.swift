@@ -64,6 +64,7 @@ package struct WeekHours: Hashable, Sendable {
         return (Int(minutes % Int64(minutesPerWeek)) + 3 * minutesPerDay + minutesPerWeek) % minutesPerWeek
     }
 
+    var isOfWholeDays: Bool { length == Self.minutesPerDay }
     private var length: Int { from < to ? to - from : to - from + Self.minutesPerDay }
 
     package func contains(_ minute: Int) -> Bool {

@@ -8,7 +8,7 @@ package struct Circumstance: Hashable, Sendable {
         private let numbers: Set<Double>
 
         /// The words by which senders say that they do not know a state.
-        private static let unknown = Set(["unknown", "unavailable"].map(StateWord.code))
+        private static let unknown = Set(["unknown", "unavailable", "offline"].map(StateWord.code))
 
         package init(states: [String] = [], low: Double? = nil, high: Double? = nil) {
             (self.states, self.low, self.high) = (states, low, high)
@@ -18,13 +18,13 @@ package struct Circumstance: Hashable, Sendable {
                 })
         }
 
-        /// Whether the value shows that the circumstance is not given. A word says nothing about bounds.
-        package func fails(_ value: Double) -> Bool {
-            let level = StateWord.level(of: value)
+        /// - Returns: nil if the value says nothing, as any word does of bounds.
+        package func isPassed(by value: Double) -> Bool? {
             guard states.isEmpty else {
-                return !numbers.contains(value) && !numbers.contains(level) && !Self.unknown.contains(value)
+                let isListed = numbers.contains(value) || numbers.contains(StateWord.level(of: value))
+                return isListed || !Self.unknown.contains(value) ? isListed : nil
             }
-            return !StateWord.isCode(level) && (level < low ?? -.infinity || level > high ?? .infinity)
+            return StateWord.isCode(value) ? nil : value >= low ?? -.infinity && value <= high ?? .infinity
         }
 
         package func converted(_ conversion: UnitConversion?) -> Test {
@@ -76,13 +76,16 @@ package struct Circumstance: Hashable, Sendable {
     }
 
     /// The times in which the limit rests, given those in which its cue has failed the test.
-    func rests(after pauses: TimeSpans) -> TimeSpans {
-        guard settling > 0 || restMax != nil else { return pauses }
-        var rests = TimeSpans()
-        for pause in pauses.all { rests.append(pause.lowerBound..<pause.upperBound.advanced(byMicroseconds: settling)) }
-        guard let restMax else { return rests }
-        return TimeSpans(
-            rests.all.map { $0.clamped(to: .distantPast..<$0.lowerBound.advanced(byMicroseconds: restMax)) })
+    func rests(after pauses: CuePauses) -> TimeSpans {
+        func settled(_ spans: TimeSpans) -> TimeSpans {
+            settling == 0
+                ? spans : TimeSpans(spans.all.map { $0.lowerBound..<$0.upperBound.advanced(byMicroseconds: settling) })
+        }
+        guard let restMax else { return settled(pauses.spans) }
+        let allowed = settled(pauses.unbroken).all.map {
+            $0.clamped(to: .distantPast..<$0.lowerBound.advanced(byMicroseconds: restMax))
+        }
+        return settled(pauses.spans).intersection(TimeSpans(allowed))
     }
 }
 

@@ -4,6 +4,7 @@ package struct LimitIndex: Hashable, Sendable {
     /// The place of each device that has one.
     package var places: DeviceMap<Place>
     package var kinds = DeviceMap<EquipmentKind>()
+    package var calendars: [Place: PlaceCalendar] = [:]
     package var fittings = Fittings()
     /// Only owners and the alerting node fill it in.
     package var situation = Situation()
@@ -45,9 +46,18 @@ package struct LimitIndex: Hashable, Sendable {
             found.sort { ($1.priority, $0.id) < ($0.priority, $1.id) }
         }
         for index in found.indices where found[index].clauses.canRest {
-            found[index].rests = situation.rests(of: found[index].clauses, on: series.device, fittings)
+            found[index].rests = rests(of: found[index].clauses, on: series.device)
         }
         return found
+    }
+
+    private func rests(of clauses: LimitClauses, on device: DeviceID) -> Rests {
+        let pauses = clauses.circumstance.flatMap { situation.pauses[$0.cue(beside: device, fittings)] }
+        let areas = sequence(first: places[device] ?? .whole) { $0 == .whole ? nil : $0.parent }
+        let own = clauses.hours?.opening == nil ? [] : areas.compactMap { calendars[$0] }
+        var rests = Rests(of: clauses, pauses: pauses ?? CuePauses(), calendars: own, on: situation.clock)
+        if !situation.awaited.isEmpty { rests.awaitedSince = clauses.circumstance.flatMap { situation.awaited[$0] } }
+        return rests
     }
 
     /// Those of `limits(of:)` that apply at a time.

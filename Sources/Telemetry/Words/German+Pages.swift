@@ -18,6 +18,8 @@ extension Language {
         "kind {}": "Art {}",
         "instead of {}": "anstelle von {}",
         "only {}": "nur {}",
+        "only while open": "nur während der Öffnungszeiten",
+        "only while closed": "nur außerhalb der Öffnungszeiten",
         "at least {}": "mindestens {}",
         "at most {}": "höchstens {}",
         "only while {} is {}": "nur solange {} {} ist",

@@ -9,7 +9,10 @@ struct ClauseOptions: ParsableArguments {
     @Option(help: .init("Make it an exception: where it covers a series, the named limit does not.", valueName: "name"))
     var insteadOf: String?
 
-    @Option(help: .init("Apply it only in these hours, such as \"mon-fri 07:00-18:00\".", valueName: "hours"))
+    @Option(
+        help: .init(
+            "Apply it only in these hours, such as \"mon-fri 07:00-18:00\", or while its place is open or closed.",
+            valueName: "hours"))
     var hours: String?
 
     @Option(

@@ -20,7 +20,7 @@ struct CueWatchTests {
             watch.use(LimitIndex([limit]), in: &models, at: .epoch)
         }
 
-        mutating func hear(_ readings: some Sequence<(second: Int, value: Double)>) {
+        mutating func hear(_ readings: [(second: Int, value: Double)]) {
             for (second, value) in readings {
                 var call = ScoreCall(origin: LogID(high: 0, low: 1), writer: .unclaimed, number: CallNumber(0))
                 call.append(

@@ -33,7 +33,7 @@ extension Serial {
             }
             try await shift.job("names from a CSV file") {
                 try await upload(rows + "tnak-2;خزان 2;Hall 1;t;°C\n")
-                try await shift.see("<b>牛乳</b> 1 Hall 1 t (°C)", in: ".sheet-result tr")
+                try await shift.see("<b>牛乳</b> 1 Hall 1 – t (°C)", in: ".sheet-result tr")
                 try await shift.see("1 device has never reported. Check the spelling: tnak-2.")
                 #expect(try await shift.browser.audit() == [])
                 #expect(try plant.node.get("/names").text.contains("Hall 1") == false)

@@ -31,6 +31,14 @@ extension Serial {
             try node.expect("the store has them") { try root.ask("GET", "/cluster").text.contains(#""pending":0,"#) }
         }
 
+        private func starling(_ words: String...) throws -> String {
+            let environment = Programs.plainEnvironment().merging(["STARLING_API_KEY": SetupClient.rootKey]) { $1 }
+            let result = try ChildProcess.run(
+                Programs.starling(), words + ["--url", "http://127.0.0.1:\(node.port)"], environment: environment)
+            try #require(result.exit == .code(0), "\(result)")
+            return result.output
+        }
+
         private func limitAlarms() throws -> [[String: Any]] {
             let all = try JSONSerialization.jsonObject(with: Data(root.ask("GET", "/alarms?state=all").body))
             return (all as? [[String: Any]] ?? []).filter { $0["what"] as? String == "limit" }
@@ -91,6 +99,55 @@ extension Serial {
             try node.expect("the alarm of a silent cue") { try limitAlarms().count == 2 }
         }
 
+        @Test func theLogAppliesALimitOnceItsCueHasDied() throws {
+            try send("pump", "run", [(Self.start + 600, 0)])
+            try send("pump", "battery", (0...24).map { (Self.start + $0 * 150, 90) })
+            try send("heater", "t", hourly(days: 1) { _ in 40 })
+            try root.must(
+                "PUT", "/limits/hot", #"{"type":"t","low":72,"while":{"device_id":"pump","type":"run","is":"on"}}"#)
+            let line = try #require(
+                try list("series", of: "/report?month=2025-03").first { $0["type"] as? String == "t" })
+            #expect((line["rests"] as? [[String: Any]])?.map { $0["seconds"] as? Int } == [3_600 + 150 - 600])
+        }
+
+        @Test func aMisspeltStateIsPointedOutAndADroppedCueIsUnknown() throws {
+            try root.must(
+                "POST", "/data",
+                #"{"device_id":"vat","metrics":[{"type":"t","value":40},{"type":"mode","state":"washing"}]}"#)
+            try node.expect("its word") { try root.ask("GET", "/names").text.contains("washing") }
+            let limit = try root.must(
+                "PUT", "/limits/hot", #"{"type":"t","low":72,"for":"0s","while":{"type":"mode","is":"runing"}}"#)
+            #expect((limit["warning"] as? String)?.contains("only washing") == true)
+            try root.must("PATCH", "/devices/vat/metrics/mode", #"{"role":"dropped"}"#)
+            try node.expect("the alarm") { try limitAlarms().count == 1 }
+        }
+
+        @Test func aHolidayEndsAnAlarmFollowsItsPlaceAndLeavesThePastAlone() throws {
+            try send("room", "t", hourly(days: 1) { _ in 15 })
+            try root.must("PATCH", "/devices/room", #"{"place":"Office/Room 1"}"#)
+            try root.must("PUT", "/limits/cosy", #"{"type":"t","low":19,"for":"0s","hours":"open"}"#)
+            let (past, reading) = (
+                try logged("seconds_beyond_limit"), #"{"device_id":"room","metrics":[{"type":"t","value":15}]}"#
+            )
+            try root.must("POST", "/data", reading)
+            try node.expect("the alarm") { try limitAlarms().count == 1 }
+            let places =
+                try JSONSerialization.jsonObject(with: Data(root.ask("GET", "/places").body)) as? [[String: Any]]
+            let path = "/places/" + (try #require(places?.first?["id"] as? String))
+            let yesterday = Date(timeIntervalSinceNow: -86_400).ISO8601Format().prefix(10).filter(\.isNumber)
+            let file = try folder.write(
+                "BEGIN:VCALENDAR\nBEGIN:VEVENT\nDTSTART:\(yesterday)\nDURATION:P3D\nSUMMARY:Fair\nEND:VEVENT\nEND:VCALENDAR\n",
+                to: "days.ics")
+            #expect(try starling("places", "calendar", "Office", "--holiday", "2025-03-01").contains("2025-03-01"))
+            #expect(try logged("seconds_beyond_limit") == past && past.first == 86_400)
+            #expect(try starling("places", "calendar", "Office", "--file", file).contains("Fair"))
+            try root.must("PATCH", path, #"{"name":"Bureau"}"#)
+            try root.must("POST", "/data", reading)
+            try node.expect("its end") { try limitAlarms().map { $0["ended_because"] as? String } == ["unwatched"] }
+            #expect(try root.must("PATCH", path, #"{"open":"mon-fri"}"#)["loses_total"] as? Int == 1)
+            #expect(try root.ask("PATCH", path, #"{"holidays":["25.12.2027"]}"#).status == 400)
+        }
+
         @Test func clausesSurviveAFileAndBadOnesAreRefused() throws {
             try root.must("PATCH", "/devices/chest", #"{"kind":"freezer"}"#)
             try root.must("PUT", "/limits/frozen", Self.frozen)
@@ -98,13 +155,6 @@ extension Serial {
                 "PUT", "/limits/own",
                 #"{"type":"t","devices":"chest","high":-10,"instead_of":"frozen","hours":"night","advice":"Call Ben"}"#)
             let before = try root.ask("GET", "/limits").text
-            func starling(_ words: String...) throws -> String {
-                let environment = Programs.plainEnvironment().merging(["STARLING_API_KEY": SetupClient.rootKey]) { $1 }
-                let result = try ChildProcess.run(
-                    Programs.starling(), words + ["--url", "http://127.0.0.1:\(node.port)"], environment: environment)
-                try #require(result.exit == .code(0), "\(result)")
-                return result.output
-            }
             let file = try folder.write(try starling("config", "export"), to: "plant.json")
             for id in ["frozen", "own"] { _ = try starling("limits", "remove", id) }
             try root.must("PATCH", "/devices/chest", #"{"kind":null}"#)
@@ -121,6 +171,7 @@ extension Serial {
                 #""while":{"type":"d","is":"on","low":1}"#,
                 #""while":{"type":"d","is":"on","after":"1h","at_most":"1h"}"#,
                 #""while":{"type":"d","is":"on","for":"1h"}"#, #""while":"d""#,
+                #""while":{"type":"defrost","is":"off","after":"1d"}"#,
             ]
             for members in bad {
                 #expect(

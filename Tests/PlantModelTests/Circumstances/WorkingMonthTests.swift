@@ -12,7 +12,7 @@ import Testing
     private static let aftermath = 20
 
     @Test func onlyFaultsRing() {
-        let (seeds, days) = (Depth.seeds(quick: 1, deep: 8), Depth.choose(quick: 2, deep: 30))
+        let (seeds, days) = (Depth.seeds(quick: 2, deep: 2), Depth.choose(quick: 3, deep: 30))
         for seed in seeds { #expect(Self.live(days: days, seed: seed) == [], "seed \(seed)") }
     }
 

@@ -189,8 +189,8 @@ struct AlarmRecords {
             }
     }
 
-    func history(of series: Series, from: Instant) -> [HistoryPoint] {
-        rows(of: series, from: from).prefix(SlotCore.pointsMax).map {
+    func history(of series: Series, from: Instant, limit: Int = SlotCore.pointsMax) -> [HistoryPoint] {
+        rows(of: series, from: from).prefix(limit).map {
             HistoryPoint(time: $0.time, value: $0.value, score: $0.verdict.score, result: $0.verdict.result)
         }
     }

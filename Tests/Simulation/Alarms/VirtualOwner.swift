@@ -55,8 +55,9 @@ struct VirtualOwner {
         cues.survey(slot, &models, now: now, at: wall)
         cues.expire(&models, now: now, at: wall)
         while let store, let (cue, span) = cues.nextUnread() {
-            let points = store.history(of: cue.series, from: span.lowerBound).filter { span.contains($0.time) }
-            cues.take(stored: points, of: cue, in: slot, &models, now: now)
+            let all = store.history(of: cue.series, from: .epoch, limit: .max)
+            let points = all.filter { $0.time < span.lowerBound }.suffix(1) + all.filter { span.contains($0.time) }
+            cues.take(stored: Array(points), of: cue, in: slot, &models, now: now)
         }
         if RollCall.states(of: slot) != nil { models.limits.situation.awaited = [:] }
         wake(models, at: wall)

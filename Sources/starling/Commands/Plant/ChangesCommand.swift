@@ -60,7 +60,7 @@ struct ChangesCommand: ParsableCommand {
         @OptionGroup var options: EditOptions
 
         func run() async throws {
-            try await options.send(.post, "/changes/\(id)/undo", json: Array("{}".utf8)) {
+            try await options.send(.post, "/changes/\(id)/undo", body: Array("{}".utf8)) {
                 ChangesCommand.lines(of: JSONTree(parsing: $0[...]) ?? .null)
             }
         }

@@ -10,11 +10,12 @@ struct EditOptions: ParsableArguments {
     @OptionGroup var node: NodeOptions
 
     /// - Parameter lines: Words the node's answer.
-    func send(_ method: HTTPCall.Method, _ path: String, json: [UInt8], lines: ([UInt8]) throws -> [String])
-        async throws
-    {
+    func send(
+        _ method: HTTPCall.Method, _ path: String, body bytes: [UInt8], as type: String = "application/json",
+        lines: ([UInt8]) throws -> [String]
+    ) async throws {
         let (status, body) = try await NodeClient.ask(
-            method, path + (dryRun ? "?dry_run=true" : ""), of: node.url, json: json,
+            method, path + (dryRun ? "?dry_run=true" : ""), of: node.url, body: (type, bytes),
             seconds: NodeClient.listSecondsMax)
         guard status == 200 else { throw NodeClient.failure(status, body, from: node.url) }
         guard !node.json else { return StandardOutput.put(exactly: body) }

@@ -7,7 +7,7 @@ import Telemetry
 /// `starling places`.
 struct PlacesCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "places", abstract: "Lists, renames and moves places.",
+        commandName: "places", abstract: "Lists, renames and moves places, and sets their calendars.",
         discussion: """
             Devices, limits, work, notes, people and receivers' rules follow their place.
 
@@ -17,8 +17,9 @@ struct PlacesCommand: ParsableCommand {
               starling places
               starling places rename "Dairy/Cellar" Basement
               starling places move "Dairy/Basement" Shop --dry-run
+              starling places calendar Shop --open "mon-sat 08:00-20:00"
             """,
-        subcommands: [List.self, Rename.self, Move.self], defaultSubcommand: List.self)
+        subcommands: [List.self, Rename.self, Move.self, Calendar.self], defaultSubcommand: List.self)
 
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
@@ -65,12 +66,60 @@ struct PlacesCommand: ParsableCommand {
         }
     }
 
-    private static func patch(_ given: String, _ patch: JSONTree, _ options: EditOptions) async throws {
+    struct Calendar: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "calendar", abstract: "Shows or sets a place's opening hours and holidays.",
+            discussion: """
+                Limits with --hours open or --hours closed follow them, also in the places within.
+
+                Example: starling places calendar Office --file holidays.ics
+                """)
+        private static let fileBytesMax = 2 << 20
+
+        @Argument(help: "The place's path or id.") var place: String
+        @Option(help: .init("Such as \"mon-fri 07:00-18:00\". An empty text removes them.", valueName: "hours"))
+        var open: String?
+        @Option(
+            help: .init(
+                "Such as 2027-12-25, or \"2027-08-02..2027-08-13 Summer\". Repeatable; they replace all others. An empty text removes all.",
+                valueName: "days"))
+        var holiday: [String] = []
+        @Option(help: .init("An .ics file, whose whole days are added to the holidays.", valueName: "path"))
+        var file: String?
+        @OptionGroup var options: EditOptions
+
+        func validate() throws {
+            guard file == nil || (open == nil && holiday.isEmpty) else {
+                throw ValidationError("--file cannot be combined with --open or --holiday: use two commands")
+            }
+        }
+
+        func run() async throws {
+            let route = try await PlacesCommand.find(place, options).route
+            let patch: JSONTree = [
+                "open": open.map(JSONTree.text),
+                "holidays": holiday.isEmpty ? nil : .array(holiday.filter { !$0.isEmpty }.map(JSONTree.text)),
+            ]
+            let bytes = try file.map { try SmallFile.read($0, bytesMax: Self.fileBytesMax) } ?? patch.bytes
+            try await options.send(.patch, route, body: bytes, as: file == nil ? "application/json" : "text/calendar") {
+                let told = try NodeClient.decode(PlaceText.self, $0, from: options.node.url)
+                return ["\(told.path): " + (told.open.map { "open \($0)" } ?? "no opening hours of its own")]
+                    + (told.holidays ?? []).map { "closed \($0)" } + (told.skipped ?? []).map { "not taken: \($0)" }
+            }
+        }
+    }
+
+    private static func find(_ given: String, _ options: EditOptions) async throws -> PlaceText {
         let all: [PlaceText] = try await NodeClient.list("/places", from: options.node.url)
         guard let place = all.first(where: { $0.id == given || Place($0.path) == Place(given) }) else {
             throw Failure("there is no place '\(given)'; 'starling places' lists all")
         }
-        try await options.send(.patch, "/places/\(ModelsRequest.encoded(place.id))", json: patch.bytes) {
+        return place
+    }
+
+    private static func patch(_ given: String, _ patch: JSONTree, _ options: EditOptions) async throws {
+        let place = try await find(given, options)
+        try await options.send(.patch, place.route, body: patch.bytes) {
             ["place \(place.path) → \(try NodeClient.decode(PlaceText.self, $0, from: options.node.url).path)"]
         }
     }
@@ -82,6 +131,11 @@ struct PlaceText: Decodable {
     let path: String
     let devices: Int
     let former_paths: [String]?
+    let open: String?
+    let holidays: [String]?
+    let skipped: [String]?
+
+    var route: String { "/places/\(ModelsRequest.encoded(id))" }
 
     /// Where former paths lead. A node of 0.3 knows none.
     static func tree(at url: String) async throws -> PlaceTree {
