@@ -53,9 +53,10 @@ package struct CueTrack: Hashable, Sendable {
     }
 
     /// Takes readings in any order. Of two with one time, the later counts.
+    /// - Parameter isFollowed: Whether the readings after it will be added too, so that none need be guessed.
     /// - Returns: false if `pauses` are sure to be the same.
     @discardableResult
-    mutating func add(_ word: Run.Word, at time: Instant) -> Bool {
+    mutating func add(_ word: Run.Word, at time: Instant, isFollowed: Bool = false) -> Bool {
         let next = runs.partitionPoint { $0.first <= time }
         guard next > 0 else { return put([Run(word, from: time)], in: 0..<0) }
         var (own, parts) = (runs[next - 1], [Run]())
@@ -68,7 +69,8 @@ package struct CueTrack: Hashable, Sendable {
         }
         // A steady sender's run has had a further reading one step later.
         if time < own.last {
-            parts = [Run(own.word, from: min(time.advanced(byMicroseconds: max(1, step)), own.last), through: own.last)]
+            let back = isFollowed ? own.last : min(time.advanced(byMicroseconds: max(1, step)), own.last)
+            parts = [Run(own.word, from: back, through: own.last)]
         }
         own.last = min(own.last, time.advanced(byMicroseconds: -1))
         return put((own.first < time ? [own] : []) + [Run(word, from: time)] + parts, in: next - 1..<next)

@@ -104,7 +104,7 @@ package struct CueWatch: Sendable {
         guard let need = index.cues(of: cue.series, models.limits.fittings)[cue] else { return }
         let sieve = CueSieve(cue, slot.series?[cue.series], models)
         edit(cue, need, &models, now) { entry in
-            points.count { entry.track.add(sieve.word(for: $0.value), at: $0.time) } > 0
+            points.count { entry.track.add(sieve.word(for: $0.value), at: $0.time, isFollowed: true) } > 0
         }
     }
 
