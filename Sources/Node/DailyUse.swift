@@ -34,7 +34,7 @@ struct DailyUse {
 
     /// - Returns: One reading at the end of each day that the meter's new readings complete, and one at the last of them.
     private func derive(_ series: Series, by formula: Formula, after known: Instant?) async throws -> [Reading] {
-        let (now, meter) = (node.receiptTime(), Series(device: series.device, metric: formula.operands[0]))
+        let (now, meter) = (node.receiptTime(), Series(device: series.device, metric: formula.ownOperands[0]))
         func midnight(_ time: Instant) -> Instant {
             CalendarUnit.day.period(around: time, on: node.archive.localClock).lowerBound
         }

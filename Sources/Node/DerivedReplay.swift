@@ -27,20 +27,32 @@ struct DerivedReplay {
     /// The times at which an operand had two values or none.
     private var unclear: Set<Instant> = []
 
-    /// - Parameter columns: The stored readings of each operand. The first ones teach the rule their rhythm.
-    init(_ columns: [[HistoryPoint]], by formula: Formula, as series: Series, _ names: NameCatalogue) {
+    /// - Parameters:
+    ///   - columns: The stored readings of each operand. The first ones teach the rule their rhythm.
+    ///   - silences: Those of the operands' devices. No value from before one holds through it.
+    init(
+        _ columns: [[HistoryPoint]], by formula: FittedFormula, as series: Series, _ names: NameCatalogue,
+        silences: [Silence] = []
+    ) {
         var call = ScoreCall(origin: LogID(high: 0, low: 0), writer: WriterID(0), number: CallNumber(0))
-        _ = call.add(series: formula.operands.map { Series(device: series.device, metric: $0) })
+        _ = call.add(series: formula.operands)
         let all = columns.enumerated().flatMap { place, column in column.map { (place: UInt32(place), point: $0) } }
         let slot = Slot(of: series.device)
-        var leading = LeadingOperands()
         for (place, point) in all.sorted(by: { $0.point.time < $1.point.time }) {
             call.append(
                 slot: slot, series: place, time: point.time, value: point.value, receivedAt: point.time,
                 position: .start)
         }
-        let woven = WovenCall(call, names, stored: StoredOperands(), leading: &leading) { _ in nil }.call
-        rows = Set((0..<woven.count).filter { woven[$0].series == series }.map { woven.times[$0] })
+        rows = Derivation.rows(of: series, by: formula, in: call, names).filter { time in
+            !silences.contains { silence in
+                silence.noticed <= time && time < silence.end ?? .distantFuture
+                    && zip(formula.operands, columns).contains { operand, column in
+                        let next = column.partitionPoint { $0.time <= silence.start }
+                        return operand.device == silence.series.device
+                            && column[next...].first?.time ?? .distantFuture > time
+                    }
+            }
+        }
         (self.series, times, width) = (series, Set(call.times).sorted(), columns.count)
         var held = columns.map { _ in [HistoryPoint]() }
         for (place, column) in columns.enumerated() {
@@ -51,7 +63,7 @@ struct DerivedReplay {
                 held[place].append(HistoryPoint(time: time, value: column[last].value, score: 0, result: .unscored))
             }
         }
-        for row in Derivation.joined(held, by: formula, as: series, names) { values[row.time] = row.value }
+        for row in formula.joined(held, as: series, names) { values[row.time] = row.value }
     }
 
     /// The times from this one to the end of its row. An operand that lags gives the row its own time, which may be any.

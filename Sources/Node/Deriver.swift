@@ -64,7 +64,7 @@ struct Deriver: Sendable {
         let records: any JournalService
         let eraser: Eraser
         let localCopy: LocalCopy?
-        let store: any RecordStore
+        let store: any Store
         let clock = SystemClock()
     }
 

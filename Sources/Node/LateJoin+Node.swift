@@ -23,7 +23,7 @@ extension LateJoin {
         self.init(
             deriver: deriver, names: { node.plantKeeper.names },
             read: { try await node.archive.history(of: $0, from: $1, to: .distantFuture, after: nil, limit: $2) },
-            erase: { try await Self.erase($0, on: node) },
+            silences: { try await node.store.silences($0) }, erase: { try await Self.erase($0, on: node) },
             retract: { await $0.send(to: node.scoring, or: node.peers) },
             mark: {
                 // The deriver logs or reports each reading within its own limits.

@@ -5,7 +5,7 @@ import Ports
 import Telemetry
 
 /// Derives from the store what an owner could not: from live operands that came far apart or out of order, from history
-/// that met a failing store, and at a `DerivedSeam`. It also replaces the results of an outdated operand.
+/// that met a failing store, at a `DerivedSeam`, and all rows of a joint formula. It also replaces the results of an outdated operand.
 struct LateJoin: Sendable {
     /// Tells whether the store has all that this node, and on request its peers, had accepted or derived at some moment.
     typealias Mark = @Sendable (_ asksPeers: Bool) async -> Bool
@@ -16,6 +16,7 @@ struct LateJoin: Sendable {
     let deriver: Deriver
     let names: @Sendable () -> NameCatalogue
     let read: Deriving.Page
+    let silences: @Sendable (AnomalyQuery) async throws -> [Silence]
     let erase: @Sendable (ReadingChoice) async throws -> Void
     /// Returns false if no owner has taken it.
     let retract: @Sendable (Retraction) async -> Bool
@@ -90,8 +91,8 @@ struct LateJoin: Sendable {
 
     private func columns(of series: Series, from: Instant, limit: Int = pageMax) async throws -> [[HistoryPoint]] {
         var columns: [[HistoryPoint]] = []
-        for metric in names().formulas[series.device]?[series.metric]?.operands ?? [] {
-            columns.append(try await page(of: Series(device: series.device, metric: metric), from: from, limit: limit))
+        for operand in names().formula(of: series)?.operands ?? [] {
+            columns.append(try await page(of: operand, from: from, limit: limit))
         }
         return columns
     }
@@ -103,16 +104,24 @@ struct LateJoin: Sendable {
         let (from, names) = (span.lowerBound, names())
         var columns = try await columns(of: series, from: from)
         let times = Set(columns.joined().map(\.time).filter { span.contains($0) }).sorted()
-        guard !times.isEmpty, let formula = names.formulas[series.device]?[series.metric],
-            formula.isOfRows, formula == self.names().formulas[series.device]?[series.metric]
+        guard !times.isEmpty, let formula = names.formula(of: series), formula.formula.isOfRows,
+            formula == self.names().formula(of: series),
+            // Two nodes could each have accepted one half of a circle.
+            formula.operands.allSatisfy({ names.formula(of: $0) == nil })
         else { return nil }
         let part = from...(times.dropFirst(Self.stepMax).first ?? span.upperBound)
         let end = columns.joined().map(\.time).filter { $0 > part.upperBound }.sorted().prefix(2 * columns.count).last
-        for (place, metric) in zip(columns.indices, formula.operands) {
-            let before = try await points(of: Series(device: series.device, metric: metric), before: from)
+        for (place, operand) in zip(columns.indices, formula.operands) {
+            let before = try await points(of: operand, before: from)
             columns[place] = before + columns[place].filter { $0.time <= end ?? part.upperBound }
         }
-        return (DerivedReplay(columns, by: formula, as: series, names), part)
+        var lapses: [Silence] = []
+        for device in Set(formula.operands.map(\.device)) where formula.formula.isJoint {
+            let to = part.upperBound.advanced(byMicroseconds: 1)
+            lapses += try await silences(AnomalyQuery(from: from, to: to, device: device, limit: Self.pageMax))
+        }
+        lapses.removeAll { names.formula(of: $0.series) != nil }
+        return (DerivedReplay(columns, by: formula, as: series, names, silences: lapses), part)
     }
 
     /// Whether the store has the operands of the span's last row: each has reached it, or still holds there.
@@ -148,7 +157,8 @@ struct LateJoin: Sendable {
     private func join(_ spans: LateRows.Spans, _ cause: Cause) async -> LateRows.Spans {
         var (found, count, failed) = ([Found](), 0, Set<Series>())
         for (series, span) in spans {
-            var isWhole = cause == .outdated || cause == .seam
+            // The owner of each operand of a joint formula brings its rows, so none waits for the others.
+            var isWhole = cause == .outdated || cause == .seam || names().formula(of: series)?.formula.isJoint == true
             if !isWhole {
                 isWhole =
                     await deriver.retrying {
@@ -222,7 +232,7 @@ struct LateJoin: Sendable {
     }
 
     private func reportHole(in series: Series, at seam: DerivedSeam) async {
-        guard let formula = names().formulas[series.device]?[series.metric] else { return }
+        guard let formula = names().formula(of: series) else { return }
         let stored = await deriver.retrying {
             try await (
                 page(of: series, from: .epoch, limit: 1) + page(of: series, from: seam.from, limit: Self.pageMax),
@@ -230,7 +240,7 @@ struct LateJoin: Sendable {
             )
         }
         guard let (derived, operands) = stored else { return deriver.report([series], Self.notInTime) }
-        let joined = Derivation.joined(operands, by: formula, as: series, names())
+        let joined = formula.joined(operands, as: series, names())
         guard let time = seam.hole(in: derived, operands: operands, joined: joined) else { return }
         let reason = "lacks a derived reading from before a restart or a change of nodes; see its operands at that time"
         warn(series, reason, "\(time)")

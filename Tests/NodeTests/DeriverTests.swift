@@ -16,6 +16,7 @@ import Transport
     final class Bench: Sendable {
         struct State {
             var stored = readings("a", 1...9) + readings("b", 1...9)
+            var silences: [Silence] = []
             /// They reach the store during the second wait for it.
             var underWay: [Reading] = []
             var logged: [Reading] = []
@@ -53,7 +54,10 @@ import Transport
         var join: LateJoin { join { DeriverTests.names } }
 
         func join(by names: @escaping @Sendable () -> NameCatalogue) -> LateJoin {
-            LateJoin(deriver: deriver, names: names, read: read, erase: erase, retract: retract) {
+            LateJoin(
+                deriver: deriver, names: names, read: read, silences: { _ in self.state.withLock { $0.silences } },
+                erase: erase, retract: retract
+            ) {
                 self.state.withLock { $0.marks += 1 }
                 return { asksPeers in self.state.withLock { !$0.isBehind && !(asksPeers && $0.isPeerBehind) } }
             }

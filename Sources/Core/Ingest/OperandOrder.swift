@@ -28,7 +28,7 @@ struct OperandOrder: Hashable, Sendable {
         guard !formulas.isEmpty else { return }
         let batch = entry.readings
         let hasPartners = batch.series.map { name in
-            formulas[name.device]?.values.contains { $0.operands.count > 1 && $0.operands.contains(name.metric) }
+            formulas[name.device]?.values.contains { $0.ownOperands.count > 1 && $0.ownOperands.contains(name.metric) }
                 == true
         }
         var spans: [DeviceID: ClosedRange<Instant>] = [:]

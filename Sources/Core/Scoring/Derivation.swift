@@ -100,43 +100,60 @@ package struct Derivation: Sendable {
         _ call: ScoreCall, _ names: NameCatalogue, stored: StoredOperands = StoredOperands(),
         leading: inout LeadingOperands, newest: (Series) -> SeriesState?
     ) {
-        let isWanted = call.series.map { names.formulas[$0.device] != nil }
-        var indices: [Series: [Int]] = [:]
-        for index in 0..<call.count where isWanted[Int(call.seriesIndices[index])] {
-            indices[call.series[Int(call.seriesIndices[index])], default: []].append(index)
-        }
+        let indices = call.indices { names.formulas[$0.device] != nil }
         for device in Set(indices.keys.map(\.device)).sorted() {
             let formulas = names.formulas[device] ?? [:]
             // Two nodes could each have accepted one half of a circle.
             for (metric, formula) in formulas.sorted(by: { $0.key < $1.key })
-            where formula.isOfRows && formula.operands.allSatisfy({ formulas[$0] == nil }) {
-                let (series, operands) = (
-                    Series(device: device, metric: metric), formula.operands.map { Series(device: device, metric: $0) }
+            where formula.isOfRows && !formula.isJoint && formula.ownOperands.allSatisfy({ formulas[$0] == nil }) {
+                let (series, fitted) = (
+                    Series(device: device, metric: metric), FittedFormula(formula, on: device, names.fittings)
                 )
-                let arrivals = operands.enumerated().flatMap { place, operand in
-                    (indices[operand] ?? []).map { (place: place, index: $0) }
-                }
-                guard !arrivals.isEmpty, names.roles.role(of: series) != .dropped else { continue }
-                var states = operands.map { newest($0) ?? SeriesState() }
-                for place in states.indices { states[place].rhythm.holding = names.roles.holding(of: operands[place]) }
-                var partners = Partners(
-                    known: states.map(Operand.init), runs: leading.take(formula.operands, of: series),
-                    stored: operands.map { stored[$0] }, derivedAt: newest(series)?.time ?? .distantPast,
-                    isInherited: newest(series)?.isAwaited == true)
-                let errors = zip(operands, states).map { name, state in
-                    OperandErrors(of: name, among: (indices[name] ?? []).map { call.values[$0] }, state, names)
-                }
-                let (result, first) = (Self.result(of: formula, without: errors), results.count)
-                for request in Self.requests(of: arrivals, in: call) {
-                    derive(series, from: request, of: call, with: &partners, result: result)
-                    for (place, index) in request where !call.isHistory(index) {
-                        partners.known[place]?.followRhythm(of: &states[place], hearing: index, of: call)
-                    }
-                }
-                leading.keep(partners.runs, formula.operands, of: series)
-                seams[series] = DerivedSeam(newest(series), before: results[first...].lazy.map(\.reading.time))
+                derive(series, by: fitted, from: (call, indices), names, stored, &leading, newest)
             }
         }
+    }
+
+    private init() {}
+
+    /// The times of the rows that one owner would derive from the operands in a call, if it knew no earlier ones.
+    package static func rows(of series: Series, by formula: FittedFormula, in call: ScoreCall, _ names: NameCatalogue)
+        -> Set<Instant>
+    {
+        var (made, leading) = (Derivation(), LeadingOperands())
+        let indices = call.indices { _ in true }
+        made.derive(series, by: formula, from: (call, indices), names, StoredOperands(), &leading) { _ in nil }
+        return Set(made.results.map(\.reading.time))
+    }
+
+    private mutating func derive(
+        _ series: Series, by formula: FittedFormula, from source: (call: ScoreCall, indices: [Series: [Int]]),
+        _ names: NameCatalogue, _ stored: StoredOperands, _ leading: inout LeadingOperands,
+        _ newest: (Series) -> SeriesState?
+    ) {
+        let (call, indices, operands) = (source.call, source.indices, formula.operands)
+        let arrivals = operands.enumerated().flatMap { place, operand in
+            (indices[operand] ?? []).map { (place: place, index: $0) }
+        }
+        guard !arrivals.isEmpty, names.roles.role(of: series) != .dropped else { return }
+        var states = operands.map { newest($0) ?? SeriesState() }
+        for place in states.indices { states[place].rhythm.holding = names.roles.holding(of: operands[place]) }
+        var partners = Partners(
+            known: states.map(Operand.init), runs: leading.take(operands, of: series),
+            stored: operands.map { stored[$0] }, derivedAt: newest(series)?.time ?? .distantPast,
+            isInherited: newest(series)?.isAwaited == true)
+        let errors = zip(operands, states).map { name, state in
+            OperandErrors(of: name, among: (indices[name] ?? []).map { call.values[$0] }, state, names)
+        }
+        let (result, first) = (formula.result(without: errors), results.count)
+        for request in Self.requests(of: arrivals, in: call) {
+            derive(series, from: request, of: call, with: &partners, result: result)
+            for (place, index) in request where !call.isHistory(index) {
+                partners.known[place]?.followRhythm(of: &states[place], hearing: index, of: call)
+            }
+        }
+        leading.keep(partners.runs, operands, of: series)
+        seams[series] = DerivedSeam(newest(series), before: results[first...].lazy.map(\.reading.time))
     }
 
     /// Load decides how many requests share a call, so each is taken as if it had come alone.
@@ -149,27 +166,6 @@ package struct Derivation: Sendable {
             requests[requests.count - 1].append(arrival)
         }
         return requests
-    }
-
-    /// The readings of a derived series at the times that all its operands have.
-    /// - Parameter columns: The stored readings of each operand.
-    package static func joined(
-        _ columns: [[HistoryPoint]], by formula: Formula, as series: Series, _ names: NameCatalogue
-    ) -> [Reading] {
-        let values = columns.map { Dictionary($0.map { ($0.time, $0.value) }) { $1 } }
-        let errors = zip(formula.operands, columns).map {
-            OperandErrors(of: Series(device: series.device, metric: $0), among: $1.map(\.value), nil, names)
-        }
-        let result = result(of: formula, without: errors)
-        return (values.first ?? [:]).keys.sorted().compactMap { time in
-            let row = values.compactMap { $0[time] }
-            return row.count == formula.operands.count
-                ? result(row).map { Reading(series: series, time: time, value: $0) } : nil
-        }
-    }
-
-    private static func result(of formula: Formula, without errors: [OperandErrors]) -> ([Double]) -> Double? {
-        { values in zip(values, errors).contains { $1.contains($0) } ? nil : formula.result(of: values) }
     }
 
     private mutating func derive(

@@ -29,6 +29,8 @@ package struct DerivedQueue: Sendable {
     /// The late rows that disk and store have refused, or not taken in time. Only memory has them.
     private var refused = LateRows()
     private var refusedDevices: Set<DeviceID> = []
+    /// The devices whose readings have brought rows of a joint formula since the last save that succeeded.
+    private var lenders: Set<DeviceID> = []
     private var rounds = (begun: 0, done: 0)
     private var seams: [Series: DerivedSeam] = [:]
     private var hurriesUntil = Moment(microseconds: .min)
@@ -54,6 +56,20 @@ package struct DerivedQueue: Sendable {
         return unwoven
     }
 
+    /// Has the store give the results of the joint formulas whose operands a call has brought.
+    package mutating func add(jointRowsOf call: ScoreCall, _ names: NameCatalogue) {
+        for (operand, indices) in call.indices(where: { !names.jointResults(of: $0).isEmpty }) {
+            var rows = LateRows()
+            for series in names.jointResults(of: operand) where Self.isWanted(series, names) {
+                for index in indices {
+                    let time = call.times[index]
+                    rows.add(time...time, of: series, to: call.isHistory(index) ? \.outdated : \.live)
+                }
+            }
+            add(rows, from: operand.device)
+        }
+    }
+
     /// Has the store give the results of an operand's readings that came in no call.
     package mutating func add(
         found times: ClosedRange<Instant>, of operand: Series, _ names: NameCatalogue, at wall: Instant
@@ -66,14 +82,25 @@ package struct DerivedQueue: Sendable {
             if first < liveFrom { rows.outdated[series] = first...min(last, liveFrom) }
             if last >= liveFrom { rows.live[series] = max(first, liveFrom)...last }
         }
-        add(rows)
+        add(rows, from: operand.device)
     }
 
     private static func results(of operand: Series, _ names: NameCatalogue) -> [Series] {
-        (names.formulas[operand.device] ?? [:]).filter {
-            $0.value.isOfRows && $0.value.operands.contains(operand.metric)
-        }
-        .map { Series(device: operand.device, metric: $0.key) }.filter { names.roles.role(of: $0) != .dropped }
+        names.results(of: operand).filter { isWanted($0, names) }
+    }
+
+    /// The other operands of a replaced sensor's joint formula go on, and feed that of its successor.
+    private static func isWanted(_ series: Series, _ names: NameCatalogue) -> Bool {
+        guard let formula = names.formulas[series.device]?[series.metric], formula.isOfRows else { return false }
+        return names.roles.role(of: series) != .dropped
+            && !(formula.isJoint && names.fittings.exit(of: series.device)?.takenOver != nil)
+    }
+
+    private mutating func add(_ rows: LateRows, from device: DeviceID) {
+        add(rows)
+        guard rows.series.contains(where: { $0.device != device }) else { return }
+        unkept[device] = rounds.begun + 1
+        lenders.insert(device)
     }
 
     private mutating func add(_ rows: LateRows) {
@@ -140,8 +167,9 @@ package struct DerivedQueue: Sendable {
     /// - Parameter rows: Those of this round, if they were refused. A save that succeeds includes all earlier rows.
     package mutating func finishLate(refused rows: LateRows? = nil) {
         if let rows { refused.add(rows) } else { refused = LateRows() }
-        refusedDevices = Set(refused.series.map(\.device))
+        refusedDevices = Set(refused.series.map(\.device)).union(rows == nil ? [] : lenders)
         rounds.done = rounds.begun
         unkept = unkept.filter { !hasKept(round: $0.value) }
+        if rows == nil { lenders = lenders.filter { unkept[$0] != nil } }
     }
 }

@@ -46,20 +46,20 @@ package struct LeadingOperands: Sendable {
     /// Beyond this number all are forgotten, also those of formulas and devices that have gone.
     private static let pointsMax = 1_000_000
 
-    private var formulas: [Series: (operands: [Metric], runs: [Run])] = [:]
+    private var formulas: [Series: (operands: [Series], runs: [Run])] = [:]
     private var count = 0
 
     package init() {}
 
     /// - Returns: One run for each operand. Pass them to `keep` afterwards.
-    mutating func take(_ operands: [Metric], of series: Series) -> [Run] {
+    mutating func take(_ operands: [Series], of series: Series) -> [Run] {
         let kept = formulas.removeValue(forKey: series)
         count -= Self.size(of: kept?.runs ?? [])
         guard let kept, kept.operands == operands else { return operands.map { _ in Run() } }
         return kept.runs
     }
 
-    mutating func keep(_ runs: [Run], _ operands: [Metric], of series: Series) {
+    mutating func keep(_ runs: [Run], _ operands: [Series], of series: Series) {
         guard case let size = Self.size(of: runs), size > 0 else { return }
         if count + size > Self.pointsMax { self = Self() }
         (formulas[series], count) = ((operands, runs), count + size)

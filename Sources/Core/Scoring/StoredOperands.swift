@@ -23,8 +23,8 @@ package struct StoredOperands: Sendable {
             given[call[index].series, default: []].insert(call.times[index])
         }
         for device in Set(given.keys.map(\.device)) {
-            for formula in (names.formulas[device] ?? [:]).values {
-                let operands = formula.operands.map { Series(device: device, metric: $0) }
+            for formula in (names.formulas[device] ?? [:]).values where !formula.isJoint {
+                let operands = formula.ownOperands.map { Series(device: device, metric: $0) }
                 let rows = Set(operands.compactMap { given[$0] }.joined())
                 for name in operands { lacking[name, default: []].formUnion(rows.subtracting(given[name] ?? [])) }
             }

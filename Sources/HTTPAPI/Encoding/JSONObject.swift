@@ -66,6 +66,23 @@ struct JSONObject {
         return texts.map { $0.trimmingCharacters(in: .whitespacesAndNewlines) }.filter { !$0.isEmpty }
     }
 
+    /// A list of metrics. An object names that of another device.
+    func terms(_ name: String) throws(Problem) -> [Formula.Term] {
+        var terms: [Formula.Term] = []
+        let fault = Self.bad(
+            name, #"must be a list of metrics, each like "flow" or {"device_id":"pump","type":"flow"}"#)
+        let items: [Any] = if let list = members[name] as? [Any] { list } else { try texts(name) ?? [] }
+        for item in items {
+            let named = (item as? String).map { ["type": $0.trimmingCharacters(in: .whitespacesAndNewlines)] }
+            if named?["type"] == "" { continue }
+            guard let term = (named ?? item as? [String: Any]).map({ JSONObject($0) }) else { throw fault }
+            try term.allow(["device_id", "type"])
+            guard let metric = try term.metric("type") else { throw fault }
+            terms.append(Formula.Term(metric, of: try term.device("device_id")))
+        }
+        return terms
+    }
+
     func devices(_ name: String, countMax: Int) throws(Problem) -> [DeviceID]? {
         guard let value = members[name] else { return nil }
         let texts = value as? [String]

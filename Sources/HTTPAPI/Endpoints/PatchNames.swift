@@ -28,7 +28,10 @@ extension Handlers {
         var change = NameChange(by: .person(call.caller.name))
         let unsent = try await NamePatch(patch).add(to: &change, of: Series(device: device, metric: metric), self)
         if let odd = unsent.first {
-            throw JSONObject.bad("formula", "needs metrics that the device has sent, and \(odd) is none")
+            throw JSONObject.bad(
+                "formula",
+                "needs metrics that \(odd.device == device ? "the device" : odd.device.text) has sent, and \(odd.metric) is none"
+            )
         }
         let names = try await rename(change)
         var json = JSONWriter()

@@ -29,8 +29,8 @@ struct NamePatch {
         change.values[device, default: [:]].merge(values) { $1 }
     }
 
-    /// - Returns: The operands of its formula that the device has not sent.
-    func add(to change: inout NameChange, of series: Series, _ handlers: Handlers) async throws(Problem) -> [Metric] {
+    /// - Returns: The operands of its formula that no device has sent.
+    func add(to change: inout NameChange, of series: Series, _ handlers: Handlers) async throws(Problem) -> [Series] {
         let (device, metric, node) = (series.device, series.metric, handlers.node)
         var values = try Self.values(
             of: [
@@ -39,20 +39,25 @@ struct NamePatch {
             ], in: patch
         )
         values[.valid(metric)] = try validRange()
-        let formula = try formula()
+        let formula = try formula(on: device)
         if patch.names.contains("formula") { values[.formula(metric)] = formula?.text ?? "" }
         change.values[device, default: [:]].merge(values) { $1 }
         guard let formula else { return [] }
-        let sent =
-            try await handlers.asking { () async throws(StoreError) in try await node.fleet.device(device) }?.metrics
-            ?? []
-        if node.names.formulas[device]?[metric] == nil, sent.contains(metric),
+        let operands = FittedFormula(formula, on: device, node.names.fittings).operands
+        let devices = Set(operands.map(\.device) + [device])
+        try await handlers.permit { view in devices.allSatisfy { view.has($0) } }
+        var sent: Set<Series> = []
+        for one in devices {
+            let row = try await handlers.asking { () async throws(StoreError) in try await node.fleet.device(one) }
+            sent.formUnion((row?.metrics ?? []).map { Series(device: one, metric: $0) })
+        }
+        if node.names.formulas[device]?[metric] == nil, sent.contains(series),
             !handlers.plant.plant.names.endedFormulas.contains(
                 series, newest: await LossReport.inventory(of: [device], handlers).time(of: series))
         {
             throw JSONObject.bad("formula", "needs a metric of its own: this one has readings already")
         }
-        return formula.operands.filter { !sent.contains($0) }
+        return operands.filter { !sent.contains($0) }
     }
 
     /// Checks the `role` of a patch. A star in the device or the metric makes it a rule.
@@ -73,15 +78,13 @@ struct NamePatch {
         return range.text
     }
 
-    private func formula() throws(Problem) -> Formula? {
+    private func formula(on device: DeviceID) throws(Problem) -> Formula? {
         guard let given = try patch.object("formula") else { return nil }
-        let (names, scale, offset) = (
-            try given.texts("of") ?? [], try given.number("scale"), try given.number("offset")
-        )
+        let (terms, scale, offset) = (try given.terms("of"), try given.number("scale"), try given.number("offset"))
         guard given.names.allSatisfy(["operation", "of", "scale", "offset"].contains),
             let operation = Formula.Operation(rawValue: try given.text("operation") ?? "sum"),
             let formula = Formula(
-                operation, of: names.map(Metric.init(unchecked:)), scale: scale ?? 1, offset: offset ?? 0)
+                operation, terms: terms, on: device, scale: scale ?? 1, offset: offset ?? 0)
         else {
             throw JSONObject.bad(
                 "formula", #"must be like {"operation":"difference","of":["flow","return"],"scale":1,"offset":0}"#)

@@ -75,7 +75,9 @@ struct PostChange {
         case ("metric", let device?, let metric?):
             let unsent = try await NamePatch(body(NamePatch.metricMembers))
                 .add(to: &wanted.settings.names, of: Series(device: device, metric: metric), handlers)
-            wanted.warnings += unsent.map { "\(device) has not sent \($0) yet, which the formula of \(metric) needs" }
+            wanted.warnings += unsent.map {
+                "\($0.device) has not sent \($0.metric) yet, which the formula of \(metric) needs"
+            }
         case ("limit", _, _):
             guard AlarmLimit.isID(id) else { throw JSONObject.bad("id", AlarmLimit.idRule) }
             let limit = edit.isRemoval("set") ? nil : try AlarmLimit(id, body(AlarmLimit.members))

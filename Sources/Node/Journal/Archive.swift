@@ -125,7 +125,7 @@ struct Archive: ArchiveService {
         return log
     }
 
-    /// A derived reading falls with its operands, until those have a value that counts.
+    /// A derived reading falls with its operands, until those have a value that counts. A strike on another device has only its copies.
     /// - Returns: Also those that cover the sensors that this one has replaced.
     private func strikes(of series: Series, in range: Range<Instant>) async throws(StoreError)
         -> (own: [JournalEntry], passedBack: [JournalEntry])
@@ -134,7 +134,7 @@ struct Archive: ArchiveService {
         (query.device, query.metric, query.limit) = (series.device, series.metric, JournalEntry.countMax)
         var all = try await store.journal(query)
         var passedBack = all.filter { $0.link == nil }
-        for metric in plantKeeper.names.formulas[series.device]?[series.metric]?.operands ?? [] {
+        for metric in plantKeeper.names.formulas[series.device]?[series.metric]?.ownOperands ?? [] {
             (query.metric, query.from) = (metric, min(.epoch, range.lowerBound))
             let own = try await store.journal(query).filter { $0.metric != nil }
             // A strike without a list of its readings has no copies.
@@ -161,7 +161,7 @@ struct Archive: ArchiveService {
         let key = NameEntry(series.device, .formula(series.metric), "").key
         let changes = try await plantKeeper.allChanges(since: .epoch, of: [series.device.text]).filter { change in
             change.edits.contains {
-                $0.key == key && $0.old["text"].flatMap { Formula($0) }?.operands.contains(operand) == false
+                $0.key == key && $0.old["text"].flatMap { Formula($0) }?.ownOperands.contains(operand) == false
             }
         }
         return changes.map(\.at).max() ?? .distantPast

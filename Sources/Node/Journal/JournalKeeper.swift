@@ -69,7 +69,7 @@ struct JournalKeeper: JournalService {
         let now = clock.instant
         guard entry.kind == .strike, let device = entry.device, let metric = entry.metric else { return }
         let series = Series(device: device, metric: metric)
-        let isOperand = plantKeeper.names.formulas[device]?.values.contains { $0.operands.contains(metric) } == true
+        let isOperand = !plantKeeper.names.results(of: series).isEmpty
         guard isOperand || now.microseconds(since: entry.span.upperBound) < Restudy.span,
             let models = await scoring.whenLocal({ $0.models })
         else { return }
@@ -136,10 +136,9 @@ struct JournalKeeper: JournalService {
 
     /// Derived readings go before their operands, because a repeat after a crash needs those to find them.
     private func deleteResults(of choice: ReadingChoice, by name: String) async throws(StoreError) {
-        let (names, device) = (plantKeeper.names, choice.series.device)
-        for metric in (names.formulas[device] ?? [:]).keys {
-            let search = OrphanSearch(
-                choice: choice, series: Series(device: device, metric: metric), names: names, read: page)
+        let names = plantKeeper.names
+        for series in names.results(of: choice.series) {
+            let search = OrphanSearch(choice: choice, series: series, names: names, read: page)
             var notedUntil = Instant.distantPast
             try await search.run { orphans async throws(StoreError) in
                 let orphans = choice.keys == nil ? orphans : try await takeBack(orphans)

@@ -21,8 +21,8 @@ struct OrphanSearch {
 
     /// Gives `take` the readings step by step, oldest first.
     func run(_ take: (ReadingChoice) async throws(StoreError) -> Void) async throws(StoreError) {
-        guard let formula = names.formulas[series.device]?[series.metric],
-            formula.isOfRows, let place = formula.operands.firstIndex(of: choice.series.metric)
+        guard let formula = names.formula(of: series, keeping: choice.series), formula.formula.isOfRows,
+            let place = formula.operands.firstIndex(of: choice.series)
         else { return }
         // The last deleted reading may have held until the next.
         let end = try await page(choice.series, choice.range.upperBound, 1).first?.time ?? .distantFuture
@@ -32,8 +32,7 @@ struct OrphanSearch {
             start < end
         {
             var (columns, until) = ([[HistoryPoint]](), min(end, reach(of: results)))
-            for metric in formula.operands {
-                let operand = Series(device: series.device, metric: metric)
+            for operand in formula.operands {
                 let next = try await page(operand, start, pageMax)
                 columns.append(try await points(of: operand, before: start) + next)
                 until = min(until, reach(of: next))
@@ -51,17 +50,17 @@ struct OrphanSearch {
     }
 
     /// Whether some rows give the result, and each of them has a deleted reading.
-    private func needsDeleted(_ result: HistoryPoint, _ columns: [[HistoryPoint]], _ formula: Formula) -> Bool {
+    private func needsDeleted(_ result: HistoryPoint, _ columns: [[HistoryPoint]], _ formula: FittedFormula) -> Bool {
         // An operand that came last gives the row its time, so the others may be a little ahead.
         for looksAhead in [false, true] {
             var rows = [(values: [Double](), isLost: false)]
-            for (metric, column) in zip(formula.operands, columns) {
+            for (operand, column) in zip(formula.operands, columns) {
                 let next = column.partitionPoint { $0.time <= result.time }
                 let held = column[..<next].last?.time ?? .distantPast
                 let end = looksAhead && held < result.time ? min(next + 1, column.count) : next
                 let points = column[column.partitionPoint { $0.time < held }..<end]
                 guard rows.count * points.count <= Self.rowsMax else { return false }
-                let isChosen = metric == choice.series.metric
+                let isChosen = operand == choice.series
                 rows = rows.flatMap { row in
                     points.map { (row.values + [$0.value], row.isLost || isChosen && isDeleted($0)) }
                 }

@@ -14,11 +14,11 @@ struct StrikeFamily {
         guard let device = strike.device, let metric = strike.metric, !strike.body.isEmpty else { return [] }
         let (series, span) = (Series(device: device, metric: metric), strike.span)
         var struck = try await readings(bySensorOf: series, in: span).filter { $0.key != series }
-        for (derived, formula) in names.formulas[device] ?? [:] where formula.operands.contains(metric) {
+        for derived in Set(([series] + struck.keys).flatMap(names.results(of:))) {
             let next = try await archive.history(
                 of: series, from: span.upperBound, to: .distantFuture, after: nil, limit: 1)
             let lapse = span.lowerBound..<(next.first?.time ?? .distantFuture)
-            struck.merge(try await readings(bySensorOf: Series(device: device, metric: derived), in: lapse)) { $1 }
+            struck.merge(try await readings(bySensorOf: derived, in: lapse)) { $1 }
         }
         return struck.map { other, readings in
             var copy = strike

@@ -40,6 +40,7 @@ package struct Deriving: Sendable {
         }
         let scored = try await owner.judge(woven.call)
         let answer = owner.deriving.queue.settle(woven, scored)
+        owner.deriving.queue.add(jointRowsOf: call, owner.names)
         let count = answer.verdicts.count < scored.verdicts.count ? owner.deriving.queue.addedCount : 0
         let round = call.series.compactMap { owner.deriving.queue.lateRound(of: $0.device) }.max() ?? 0
         if count > 0 { owner.deriving.orders.continuation.yield() }

@@ -63,12 +63,20 @@ extension PlantDraft {
     package var formulaFault: String? {
         for key in keys where key.kind == NameEntry.kind {
             guard case .formula(let metric)? = NameField(metric: key.metric, field: key.field),
-                let all = plant.names.formulas[DeviceID(unchecked: key.subject)], let formula = all[metric]
+                let all = plant.names.formulas[DeviceID(unchecked: key.subject)],
+                case let series = Series(device: DeviceID(unchecked: key.subject), metric: metric),
+                let formula = plant.names.formula(of: series)
             else { continue }
-            if let derived = formula.operands.first(where: { all[$0] != nil }) {
-                return "needs metrics that \(key.subject) sends, and \(derived) is derived"
+            if let derived = formula.operands.first(where: { plant.names.formula(of: $0) != nil }) {
+                return "needs metrics that \(derived.device) sends, and \(derived.metric) is derived"
             }
-            if all.count > Self.formulasMax || all.values.contains(where: { $0.operands.contains(metric) }) {
+            if formula.formula.isJoint, hasOlderNodes {
+                return "cannot use another device until all nodes are upgraded"
+            }
+            if formula.formula.isJoint, plant.names.jointFormulas.count > JointFormulas.countMax {
+                return "cannot be added: \(JointFormulas.countMax) use other devices already"
+            }
+            if all.count > Self.formulasMax || !plant.names.results(of: series).isEmpty {
                 return "cannot be added: another one uses \(metric), or \(key.subject) has \(Self.formulasMax)"
             }
         }

@@ -41,16 +41,18 @@ struct Inheritance {
 
     /// The formula that gives the same result from the new metrics; nil if there is none.
     private func formula(_ old: Formula) -> Formula? {
-        let matches = old.operands.map { fitting.matches[old: $0] }
-        let operands = matches.compactMap(\.new)
-        let (factors, zeros) = (matches.map { $0.backward?.distance(1) ?? 1 }, matches.map { $0.backward?(0) ?? 0 })
-        guard operands.count == matches.count else { return nil }
+        let terms = old.terms.compactMap { term in
+            term.device == nil ? fitting.matches[old: term.metric].new.map { Formula.Term($0) } : term
+        }
+        let back = old.terms.map { $0.device == nil ? fitting.matches[old: $0.metric].backward : nil }
+        let (factors, zeros) = (back.map { $0?.distance(1) ?? 1 }, back.map { $0?(0) ?? 0 })
+        guard terms.count == old.terms.count else { return nil }
         guard old.operation != .ratio else {
             let scale = old.scale * factors[0] / factors[1]
-            return zeros == [0, 0] ? Formula(.ratio, of: operands, scale: scale, offset: old.offset) : nil
+            return zeros == [0, 0] ? Formula(.ratio, terms: terms, scale: scale, offset: old.offset) : nil
         }
         guard Set(factors).count == 1, let offset = old.result(of: zeros) else { return nil }
-        return Formula(old.operation, of: operands, scale: old.scale * factors[0], offset: offset)
+        return Formula(old.operation, terms: terms, scale: old.scale * factors[0], offset: offset)
     }
 }
 

@@ -33,10 +33,10 @@ package struct EndedFormulas: Hashable, Sendable {
 }
 
 extension NameCatalogue {
-    /// A derived series gets no readings either if one of its operands is dropped.
+    /// A derived series gets no readings either if one of its own device's operands is dropped. Without that of another, it falls silent.
     package func isDropped(_ series: Series) -> Bool {
         roles.role(of: series) == .dropped
-            || formulas[series.device]?[series.metric]?.operands.contains {
+            || formulas[series.device]?[series.metric]?.ownOperands.contains {
                 roles.role(of: Series(device: series.device, metric: $0)) == .dropped
             } == true
     }

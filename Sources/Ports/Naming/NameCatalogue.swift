@@ -9,6 +9,7 @@ package struct NameCatalogue: Hashable, Sendable {
     package private(set) var peers = DeviceMap<String>()
     package var fittings = Fittings()
     package private(set) var formulas = DeviceMap<[Metric: Formula]>()
+    package private(set) var jointFormulas = JointFormulas()
     package var endedFormulas = EndedFormulas()
     package private(set) var roles = SeriesRoles()
     /// The number of words for states, of all series.
@@ -99,7 +100,9 @@ package struct NameCatalogue: Hashable, Sendable {
             case .label(LabelKey(unchecked: "peers")): next.peers[entry.device] = names.text(entry.field)?.lowercased()
             case .formula(let metric):
                 var own = next.formulas[entry.device] ?? [:]
-                own[metric] = Formula(entry.value)
+                let (former, formula) = (own[metric], Formula(entry.value))
+                own[metric] = formula
+                next.jointFormulas.replace(former, by: formula, of: Series(device: entry.device, metric: metric))
                 next.formulas[entry.device] = own.isEmpty ? nil : own
             case .state: next.statesCount += growth
             case .role(let metric), .presetRole(let metric):

@@ -56,6 +56,11 @@ package struct Fittings: Hashable, Sendable {
         return Array(chain.prefix(chain.lastIndex { $0.reused == nil } ?? 0))
     }
 
+    /// The fittings by which other sensors have taken over the device's work, oldest first.
+    package func takeovers(from device: DeviceID) -> [Fitting] {
+        Array(onward(from: exit(of: device)).prefix { $0.takenOver != nil })
+    }
+
     /// Whether the new sensor has gone on to other equipment, and none has taken over from it.
     package func isVacated(_ fitting: Fitting) -> Bool {
         after(fitting).map { $0.new == fitting.new && $0.hasBegun } ?? false

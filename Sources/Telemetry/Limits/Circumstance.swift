@@ -57,9 +57,7 @@ package struct Circumstance: Hashable, Sendable {
     package func cue(beside guarded: DeviceID, _ fittings: Fittings) -> Cue {
         let written = Cue(Series(device: device ?? guarded, metric: metric), test)
         guard !fittings[written.series.device].isEmpty else { return written }
-        let chain =
-            device.map { fittings.onward(from: fittings.exit(of: $0)).prefix { $0.takenOver != nil } }
-            ?? fittings.lineage(of: guarded).reversed()[...]
+        let chain = device.map(fittings.takeovers) ?? fittings.lineage(of: guarded).reversed()
         return chain.reduce(written) { cue, fitting in
             let match = fitting.matches[old: cue.series.metric]
             return Cue(

@@ -1,4 +1,4 @@
-/// How a derived metric follows from others of its device: `scale * (first operation second …) + offset`.
+/// How a derived metric follows from others: `scale * (first operation second …) + offset`.
 package struct Formula: Hashable, Sendable {
     /// Raw values are stored and in the API.
     package enum Operation: String, Sendable, CaseIterable {
@@ -7,29 +7,62 @@ package struct Formula: Hashable, Sendable {
         case dayUse = "day_use"
     }
 
+    package struct Term: Hashable, Sendable {
+        /// Nil for the device that has the formula.
+        package let device: DeviceID?
+        package let metric: Metric
+
+        package init(_ metric: Metric, of device: DeviceID? = nil) { (self.device, self.metric) = (device, metric) }
+
+        package var words: String { metric.text + (device.map { " of \($0)" } ?? "") }
+
+        /// The stored form. No name has a line break.
+        package var text: String { (device.map { $0.text + "\n" } ?? "") + metric.text }
+
+        fileprivate init(stored: String) {
+            let names = stored.utf8.split(separator: UInt8(ascii: "\n")).map { String(decoding: $0, as: UTF8.self) }
+            self.init(
+                Metric(unchecked: names.last ?? stored), of: names.count == 2 ? DeviceID(unchecked: names[0]) : nil)
+        }
+    }
+
     package let operation: Operation
-    package let operands: [Metric]
+    package let terms: [Term]
+    /// The metrics that it takes from its own device.
+    package let ownOperands: [Metric]
     package let scale: Double
     package let offset: Double
 
     package static let operandsMax = 16
 
-    /// - Returns: nil unless a sum has at least one operand, a day's use has one, and another operation has two.
+    /// - Parameter own: The device that has the formula, if a term may name it.
+    /// - Returns: nil unless a sum has at least one term, a day's use has one of its own device, and another operation has two.
+    package init?(_ operation: Operation, terms: [Term], on own: DeviceID? = nil, scale: Double = 1, offset: Double = 0)
+    {
+        self.terms = terms.map { $0.device == own ? Term($0.metric) : $0 }
+        ownOperands = self.terms.filter { $0.device == nil }.map(\.metric)
+        let isCounted =
+            switch operation {
+            case .sum: (1...Self.operandsMax).contains(terms.count)
+            case .dayUse: terms.count == 1 && ownOperands.count == 1
+            case .difference, .ratio: terms.count == 2
+            }
+        guard isCounted, Set(self.terms).count == terms.count, scale.isFinite, offset.isFinite else { return nil }
+        (self.operation, self.scale, self.offset) = (operation, scale, offset)
+    }
+
     package init?(_ operation: Operation, of operands: [Metric], scale: Double = 1, offset: Double = 0) {
-        guard
-            operation == .sum
-                ? (1...Self.operandsMax).contains(operands.count) : operands.count == (operation == .dayUse ? 1 : 2),
-            Set(operands).count == operands.count, scale.isFinite, offset.isFinite
-        else { return nil }
-        (self.operation, self.operands, self.scale, self.offset) = (operation, operands, scale, offset)
+        self.init(operation, terms: operands.map { Term($0) }, scale: scale, offset: offset)
     }
 
     /// Whether each result follows from the operands' values of one moment.
     package var isOfRows: Bool { operation != .dayUse }
+    /// Whether it takes a metric of another device, so that no owner sees all operands.
+    package var isJoint: Bool { ownOperands.count < terms.count }
 
-    /// The stored form. No metric has a tab.
+    /// The stored form. No name has a tab.
     package var text: String {
-        ([operation.rawValue, "\(scale)", "\(offset)"] + operands.map(\.text)).joined(separator: "\t")
+        ([operation.rawValue, "\(scale)", "\(offset)"] + terms.map(\.text)).joined(separator: "\t")
     }
 
     package init?(_ text: String) {
@@ -37,7 +70,7 @@ package struct Formula: Hashable, Sendable {
         guard parts.count > 3, let operation = Operation(rawValue: parts[0]), let scale = Double(parts[1]),
             let offset = Double(parts[2])
         else { return nil }
-        self.init(operation, of: parts[3...].map(Metric.init(unchecked:)), scale: scale, offset: offset)
+        self.init(operation, terms: parts[3...].map(Term.init(stored:)), scale: scale, offset: offset)
     }
 
     /// - Parameter values: One for each operand: its value, or its use.
@@ -61,7 +94,13 @@ extension JSONWriter {
         object { json in
             json.member("operation", formula.operation.rawValue)
             json.key("of")
-            json.array(formula.operands) { $0.value($1.text) }
+            json.array(formula.terms) { json, term in
+                guard let device = term.device else { return json.value(term.metric.text) }
+                json.object { json in
+                    json.member("device_id", device.text)
+                    json.member("type", term.metric.text)
+                }
+            }
             json.member("scale", formula.scale)
             json.member("offset", formula.offset)
         }

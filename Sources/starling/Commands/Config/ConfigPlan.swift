@@ -254,7 +254,7 @@ struct ConfigPlan {
 
     private static func words(of formula: Formula?) -> String {
         guard let formula else { return "none" }
-        let operands = formula.operands.map(\.text).joined(separator: " and ")
+        let operands = formula.terms.map(\.words).joined(separator: " and ")
         return
             "\(formula.operation) of \(operands), times \(AlarmLimit.short(formula.scale)), plus \(AlarmLimit.short(formula.offset))"
     }

@@ -113,17 +113,22 @@ extension Configuration {
         metric.holdsFor = try text(value["holds_for"], as: .holdsFor(type))
         metric.measures = try text(value["measures"], as: .measures(type))
         if let given = value["valid"] { metric.valid = .some(given.isNull ? nil : try range(given)) }
-        if let given = value["formula"] { metric.formula = .some(given.isNull ? nil : try formula(given)) }
+        if let given = value["formula"] { metric.formula = .some(given.isNull ? nil : try formula(given, on: device)) }
         return metric
     }
 
-    private static func formula(_ value: ConfigValue) throws(ConfigFault) -> Formula {
+    private static func term(_ value: ConfigValue) throws(ConfigFault) -> Formula.Term {
+        guard let type = value["type"] else { return Formula.Term(try value.name(Metric.self)) }
+        try value.allow("device_id", "type")
+        return Formula.Term(try type.name(Metric.self), of: try value.given("device_id")?.name(DeviceID.self))
+    }
+
+    private static func formula(_ value: ConfigValue, on device: DeviceID) throws(ConfigFault) -> Formula {
         try value.allow("operation", "of", "scale", "offset")
-        let operands = try value.required("of").list(
-            { item throws(ConfigFault) in try item.name(Metric.self) }, identity: \.text)
+        let terms = try value.required("of").list(term, identity: \.words)
         guard let operation = Formula.Operation(rawValue: try value.given("operation")?.text() ?? "sum"),
             let formula = Formula(
-                operation, of: operands, scale: try value.given("scale")?.number() ?? 1,
+                operation, terms: terms, on: device, scale: try value.given("scale")?.number() ?? 1,
                 offset: try value.given("offset")?.number() ?? 0)
         else {
             throw value.fault(
