@@ -114,6 +114,39 @@ extension Serial {
             return link
         }
 
+        @Test(.needs(.openssl, .curl)) func afterSetupWithTLSTheCommandsAndCurlGetIn() throws {
+            let machine = try Machine()
+            let (certificate, key) = (machine.folder.file("node.pem"), machine.folder.file("node-key.pem"))
+            let made = try ChildProcess.run(
+                "/usr/bin/openssl",
+                [
+                    "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=x", "-out", certificate, "-keyout",
+                    key,
+                ])
+            try #require(made.exit == .code(0))
+            let settings = try String(contentsOfFile: machine.config, encoding: .utf8)
+            _ = try machine.folder.write(
+                settings + "STARLING_TLS_CERT=\(certificate)\nSTARLING_TLS_KEY=\(key)\n", to: "starling.env")
+            let node = try machine.setUp("--name", "Jo", "--no-network", "--no-broker").node
+            let environment = Programs.plainEnvironment().merging(["STARLING_SETTINGS_FILE": machine.config]) { $1 }
+            func starling(_ words: String...) throws -> String {
+                let result = try ChildProcess.run(machine.binary, words, environment: environment)
+                return result.output + result.errors
+            }
+            #expect(try starling("devices").contains("No device has reported yet"))
+            #expect(try starling("devices", "--url", "https://localhost:\(machine.port)").contains("no answer"))
+
+            let root = try String(contentsOfFile: machine.folder.file("root-key"), encoding: .utf8).dropLast()
+            func curl(_ path: String, _ words: String...) throws -> String {
+                let call = ["-sk", "-H", "Authorization: Bearer \(root)", "https://127.0.0.1:\(machine.port)\(path)"]
+                return try ChildProcess.run("/usr/bin/curl", call + words).output
+            }
+            let pin = String(try #require(curl("/session").firstMatch(of: /"certificate_pin":"(.*?)"/)).1)
+            let sender = try curl("/keys", "--pinnedpubkey", pin, "--json", #"{"name":"station"}"#)
+            let path = "/ingest/ecowitt?device=garden&p=" + (try #require(sender.firstMatch(of: /starling_[\w-]+/)).0)
+            #expect(path.count <= 64 && node?.isRunning == true)
+        }
+
         @Test(.needs(.openssl, .mosquitto))
         func setupMakesACertificateAndABroker() throws {
             let machine = try Machine()

@@ -23,6 +23,8 @@ const poller = new Poller(async () => {
  */
 export const may = (scope) => current?.scopes?.includes(scope) ?? true;
 export const hasSomePlaces = () => current?.some_places === true;
+/** The digest of the node's self-signed certificate, or "". */
+export const certificatePin = () => current?.certificate_pin ?? "";
 export const isOpenNode = () => current?.open === true;
 /** The name of the person who has signed in with a password, or "". */
 export const signedInPerson = () => current?.person ?? "";

@@ -1,6 +1,7 @@
 // What the panels of the Set-up page share: a list, a form that opens in place, and a box for what is shown only once.
 
 import { Editor, button } from "../device/editor.js";
+import { certificatePin } from "../live/session.js";
 import { renew } from "../parts/arrange.js";
 import { element, say } from "../parts/dom.js";
 import { manualLink } from "../parts/manual.js";
@@ -31,7 +32,9 @@ export function copyBox(words, text) {
 export function sendingLine(key, device = "tank-1") {
   const login = key ? ` -H 'Authorization: Bearer ${key}'` : "";
   const body = JSON.stringify({ device_id: device, temperature: 4.2 }).replaceAll("'", "'\\''");
-  return `curl ${location.origin}/ingest/json${login} -H 'Content-Type: application/json' -d '${body}'`;
+  // With the pin, curl still refuses every other server.
+  const trust = certificatePin() ? ` -k --pinnedpubkey '${certificatePin()}'` : "";
+  return `curl ${location.origin}/ingest/json${trust}${login} -H 'Content-Type: application/json' -d '${body}'`;
 }
 
 /**

@@ -23,6 +23,8 @@ extension Handlers {
             json.key("signed_in")
             json.value(key != nil && call.headers.authorization == nil && !isSignedOn)
             if let key, key.isOfPerson { json.member("person", key.name) }
+            // Behind a proxy, a client sees the proxy's certificate.
+            if !call.headers.isForwarded { json.member("certificate_pin", settings.certificates?.pin) }
             guard !call.caller.places.isEmpty else { return }
             json.key("some_places")
             json.value(true)

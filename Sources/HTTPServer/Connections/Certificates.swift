@@ -1,6 +1,7 @@
 import Foundation
 package import Logging
 import NIOSSL
+import Platform
 package import Ports
 import ServiceLifecycle
 import Synchronization
@@ -64,6 +65,14 @@ package final class Certificates: Service, CustomStringConvertible {
     }
 
     var context: NIOSSLContext { state.withLock(\.context) }
+
+    /// What `curl --pinnedpubkey` takes; nil if a chain leads to an issuer, whom clients may know.
+    package var pin: String? {
+        guard let chain = try? NIOSSLCertificate.fromPEMBytes(Array(state.withLock(\.files.chain))), chain.count == 1,
+            let key = try? chain[0].extractPublicKey().toSPKIBytes()
+        else { return nil }
+        return "sha256//" + Data(SHA256.hash(key)).base64EncodedString()
+    }
 
     package func run() async throws {
         await cancelWhenGracefulShutdown { await self.watch() }

@@ -35,6 +35,11 @@ package struct RequestHeaders: Sendable {
         }
     }
 
+    /// Whether a proxy says that it has passed the request on.
+    package var isForwarded: Bool {
+        ["forwarded", "x-forwarded-for", "x-forwarded-proto"].contains { all.contains(name: $0) }
+    }
+
     package var host: String? { all.first(name: "host") }
 
     package subscript(name: HTTPField.Name) -> String? {

@@ -14,10 +14,13 @@ package enum KeyGenerator {
     private static let mark = "starling_"
     private static let alphabet = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_".utf8)
     /// Each character encodes six bits, so 43 characters hold 256 bits.
-    private static let charactersCount = 43
+    package static let charactersCount = 43
+    /// 132 bits, for a sender's key. An Ecowitt gateway keeps only 64 characters of the path that carries it.
+    static let senderCharactersCount = 22
 
     package static func make(
-        name: String? = nil, scopes: Set<Scope>, devices: [String] = [], using random: inout some RandomNumberGenerator
+        name: String? = nil, scopes: Set<Scope>, devices: [String] = [], charactersCount: Int = charactersCount,
+        using random: inout some RandomNumberGenerator
     ) -> Made {
         var characters: [UInt8] = []
         for _ in 0..<charactersCount { characters.append(alphabet[Int(truncatingIfNeeded: random.next() & 63)]) }

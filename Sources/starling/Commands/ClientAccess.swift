@@ -2,8 +2,8 @@ import Foundation
 import HTTPClient
 import NIOSSL
 
-/// The API key and trusted CAs of client commands. They come only from the environment, because command lines are
-/// visible to all users of the machine.
+/// The API key and trusted CAs of client commands. No flag sets them, because command lines are visible to all users of
+/// the machine.
 enum ClientAccess {
     static let keyVariable = "STARLING_API_KEY"
     static let authorityVariable = "STARLING_CA_FILE"
@@ -15,6 +15,12 @@ enum ClientAccess {
         it. To trust a private certificate or CA, set STARLING_CA_FILE to its PEM file. To use a proxy, set \
         http_proxy or https_proxy, and list exceptions in no_proxy.
         """
+
+    /// What a command needs to call these nodes. The key of this machine's node goes to no other.
+    static func credentials(for urls: [String]) throws -> (key: String?, settings: HTTPClient.Settings) {
+        guard let own = MachineNode.found, urls == [own.url] else { return (try key(), try settings()) }
+        return (try key() ?? own.key, own.clientSettings)
+    }
 
     /// - Returns: nil if no key is configured.
     static func key(_ environment: [String: String] = ProcessInfo.processInfo.environment) throws -> String? {

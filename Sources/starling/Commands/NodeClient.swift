@@ -14,13 +14,13 @@ enum NodeClient {
     static let redirectsMax = 5
     /// A list may cover the whole fleet, which takes longer than other requests.
     static let listSecondsMax: Int64 = 120
-    static let localURL = "http://127.0.0.1:8080"
+    static let localURL = MachineNode.found?.url ?? "http://127.0.0.1:8080"
     static let urlVariable = "STARLING_URL"
     static let defaultURL = ProcessInfo.processInfo.environment.nonEmpty(urlVariable) ?? localURL
     static var urlHelp: ArgumentHelp { ArgumentHelp("URL of a node (environment: \(urlVariable)).") }
     private static let noNodeAdvice =
         "Is a node running there? Start one with 'starling node' or 'cluster/up', or name another with --url or "
-        + urlVariable
+        + urlVariable + MachineNode.advice
 
     /// The body of a `GET` that must succeed.
     static func fetch(_ path: String, from url: String) async throws -> [UInt8] {
@@ -113,15 +113,15 @@ enum NodeClient {
         _ method: HTTPCall.Method, _ path: String, of url: String, body: Body?, seconds: Int64,
         bytesMax: Int = answerBytesMax, advice: String = noNodeAdvice
     ) async throws -> (status: Int, body: [UInt8]) {
+        let (key, settings) = try ClientAccess.credentials(for: [base(url)])
         let answer = try await ask(
-            method, path, of: url, body: body, seconds: seconds, bytesMax: bytesMax, advice: advice,
-            key: try ClientAccess.key(),
-            settings: try ClientAccess.settings())
+            method, path, of: url, body: body, seconds: seconds, bytesMax: bytesMax, advice: advice, key: key,
+            settings: settings)
         if answer.status == 401 {
             let names = "\(ClientAccess.keyVariable) or \(ClientAccess.keyVariable)_FILE"
             throw Failure(
                 try ClientAccess.key() == nil
-                    ? "\(url) requires an API key; set \(names)"
+                    ? "\(url) requires an API key; set \(names)" + MachineNode.advice
                     : "\(url) rejected the key in \(names); use a key that is configured on the node")
         }
         guard method != .get, let lost = try? JSONDecoder().decode(LostWatches.self, from: Data(answer.body)) else {

@@ -24,11 +24,11 @@ struct SendingRun {
         _ readings: SortedReadings, of files: HistoryFiles, isImport: Bool, pace: ReplayBatches.Pace = .unpaced,
         to servers: [ServerAddress], seed: UInt64 = 1
     ) async throws -> Replay {
-        let key = try ClientAccess.key()
+        let (key, settings) = try ClientAccess.credentials(for: servers.map(\.description))
         let total = files.extent.count
         // A node holds back its answer until history has room. Sending again would have the readings scored twice.
         let timeout = isImport ? Self.importTimeout : HTTPReadingSender.answerTimeout
-        return try await HTTPReadingSender.withClient(try ClientAccess.settings()) { client in
+        return try await HTTPReadingSender.withClient(settings) { client in
             let replay = Replay(
                 ReplayBatches(
                     readings, series: files.entries.map { $0?.series }, states: files.entries.map { $0?.states ?? [:] },

@@ -72,10 +72,10 @@ struct SimulateCommand: AsyncParsableCommand {
     }
 
     private func simulate(_ options: FleetOptions, limit: Duration?, record: SendingRecord?) async throws {
-        let key = try ClientAccess.key()
+        let (key, settings) = try ClientAccess.credentials(for: options.servers.map(\.description))
         let run = SendingRun(label: "starling.simulate")
         let total = options.messagesCountMax.map { $0 * options.devices.count * SignalProfile.usual.count }
-        try await HTTPReadingSender.withClient(try ClientAccess.settings()) { client in
+        try await HTTPReadingSender.withClient(settings) { client in
             let fleet = Fleet(
                 options: options, sender: HTTPReadingSender(client: client, key: key), clock: run.clock,
                 ledger: run.ledger,

@@ -55,6 +55,6 @@ package struct Setting: Hashable, Sendable, CustomStringConvertible {
     package static let otherVariables: Set<String> = [
         "STARLING_HTTP_BASE", "STARLING_GOSSIP_BASE", "STARLING_RUN_DIR", "STARLING_ONLY", "STARLING_BINARY",
         "STARLING_DATA", "STARLING_POSTGRES_BIN", "STARLING_API_KEY", "STARLING_API_KEY_FILE", "STARLING_CA_FILE",
-        "STARLING_URL",
+        "STARLING_URL", "STARLING_SETTINGS_FILE",
     ]
 }

@@ -3,18 +3,11 @@ import HTTPClient
 
 /// Asks this machine's node for an administrator's invitation, as soon as it runs and knows the key.
 struct FirstAdministrator {
-    private let base: String
-    private let key: String
+    let node: MachineNode
 
     private static let patience = Duration.seconds(120)
     private static let pause = Duration.milliseconds(500)
     private static let answerBytesMax = 64 << 10
-
-    init(_ settings: NodeSettings, key: String) {
-        let address = settings.http.isWildcard ? HostPort(host: "127.0.0.1", port: settings.http.port) : settings.http
-        base = "\(settings.tls == nil ? "http" : "https")://\(address)"
-        self.key = key
-    }
 
     /// A person who exists gets a new link and the role.
     /// - Returns: The link.
@@ -25,14 +18,12 @@ struct FirstAdministrator {
             answer = try await ask(.patch, "/people/" + part, ["role": "administrator", "places": ""])
             if answer.status == 204 { answer = try await ask(.post, "/people/\(part)/invitation", [:]) }
         }
-        guard answer.status == 200 else { throw NodeClient.failure(answer.status, answer.body, from: base) }
-        return try NodeClient.decode(Invited.self, answer.body, from: base).invitation
+        guard answer.status == 200 else { throw NodeClient.failure(answer.status, answer.body, from: node.url) }
+        return try NodeClient.decode(Invited.self, answer.body, from: node.url).invitation
     }
 
     private func ask(_ method: HTTPCall.Method, _ path: String, _ body: [String: String]) async throws -> HTTPAnswer {
-        // The address is this machine's own, and the certificate is issued for another name.
-        var settings = HTTPClient.Settings()
-        (settings.checksCertificates, settings.environment) = (false, [:])
+        let (base, key, settings) = (node.url, node.key, node.clientSettings)
         var call = HTTPCall(
             method, base + path, timeout: .seconds(NodeClient.secondsMax), answerBytesMax: Self.answerBytesMax)
         call.headers = [("authorization", "Bearer \(key)"), ("content-type", "application/json")]

@@ -87,7 +87,7 @@ struct SetupCommand: AsyncParsableCommand {
             try Services.restart("starling", isInstalled: config == EnvironmentFile.installed)
         }
         let new = try settings()
-        let link = try await FirstAdministrator(new, key: key).invite(name)
+        let link = try await FirstAdministrator(node: MachineNode(new, key: key)).invite(name)
         for note in Self.notes(old: old, new: new) { StandardError.put("\n\(note)") }
         StandardError.put("\nOpen this link within a week to choose the password of \(name). It works once:\n")
         StandardOutput.put("\(link)")
@@ -104,6 +104,7 @@ struct SetupCommand: AsyncParsableCommand {
         if old.apiKeys.isEmpty {
             notes.append("Devices that send by HTTP need a key from now on. Make one on the Set-up page.")
         }
+        if old.apiKeys.isEmpty { notes.append("Commands such as 'starling status' need sudo from now on.") }
         if new.http.isLoopback {
             notes.append("Only this machine can connect. To change that, run this command again.")
         } else if new.tls == nil {

@@ -43,7 +43,7 @@ struct SetupFiles {
     }
 
     /// Puts a new administrator's key into the node's key file, in place of that of the last run.
-    /// - Returns: The key. It is kept nowhere, so only this run can use it.
+    /// - Returns: The key. A file that only this user can read keeps it for later commands.
     func addKey(beside settings: NodeSettings, to values: inout [String: String]) throws -> String {
         if settings.apiKeysPath == nil, !settings.apiKeys.isEmpty {
             guard let key = try ClientAccess.key() else {
@@ -64,6 +64,7 @@ struct SetupFiles {
             !$0.hasPrefix("\(Self.keyName)=admin:sha256:") || $0.contains(",")
         }
         try Self.replace(file, with: (kept.map(String.init) + [made.entry]).joined(separator: "\n") + "\n")
+        try DurableFile.write(made.key + "\n", to: MachineNode.keyPath(beside: path), mode: 0o600)
         return made.key
     }
 

@@ -32,7 +32,7 @@ interface StoredPoint {
 
 type UsualRange = { low: number; high: number };
 type AlarmAct = { by: string; at: string; note: string };
-type Session = { signed_in: boolean; scopes?: string[]; open?: boolean; person?: string; some_places?: boolean };
+type Session = { signed_in: boolean; scopes?: string[]; open?: boolean; person?: string; some_places?: boolean; certificate_pin?: string };
 type Colleague = { name: string; role: string; places: string[]; state: "active" | "invited" | "expired"; invited_until: string | null; sessions: number };
 type DeviceKey = { name: string; devices: string[]; created: string };
 type ReceiverTest = { ok: boolean; status: number | null; answer: string; error: string | null };
