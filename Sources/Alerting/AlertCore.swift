@@ -237,7 +237,7 @@ package struct AlertCore: Hashable, Sendable {
 
     /// A new receiver hears of the active alarms with the next review, after a poll has shown what it has heard before.
     private mutating func take(_ audience: Audience, _ step: Step) {
-        let isAdded = audience.targets.contains { new in !settings.targets.contains { $0.id == new.id } }
+        let isAdded = !Set(settings.targets.map(\.id)).isSuperset(of: audience.targets.map(\.id))
         settings.audience = audience
         if isAdded { pollBeforeReview(step) }
     }

@@ -15,7 +15,8 @@ enum RouteTable {
     /// The routes that a person of some places may use, as far as the role goes. They see the node through a `PlaceView`.
     static let forPlaces = Set((ofReadings + ofAlarms + ofJournal).map(\.route)).union(
         router.routes.filter {
-            ["/", "/session", "/openapi.json", "/cluster", "/names", "/roles", "/audit"].contains($0.template)
+            ["/", "/session", "/openapi.json", "/cluster", "/names", "/roles", "/audit", "/phone", "/phone/test"]
+                .contains($0.template)
                 || ["/devices", "/assets/", "/manual"].contains(where: $0.template.hasPrefix)
         })
 
@@ -94,7 +95,7 @@ enum RouteTable {
             "/mute", .edit(.plant, .post, .admin, Handlers.postMute),
             .edit(.plant, .delete, .admin, Handlers.deleteMute)),
         Row("/mutes", .on(.get, .read, Handlers.getMutes)),
-        Row("/receivers", .on(.get, .read, Handlers.getReceivers)),
+        Row("/receivers", .on(.get, .read) { ReceiverRoutes(handlers: $0).list }),
         Row(
             "/seen/{token}", as: .link, .on(.get, nil) { SeenRoutes(handlers: $0).get },
             .on(.post, nil) { SeenRoutes(handlers: $0).post }),
@@ -121,9 +122,11 @@ enum RouteTable {
 
     private static let ofSetup: [Row] = [
         Row(
-            "/receivers/{name}", .edit(.setup, .put, .admin, Handlers.putReceiver),
-            .edit(.setup, .delete, .admin, Handlers.deleteReceiver)),
-        Row("/receivers/{name}/test", .on(.post, .admin, Handlers.postReceiverTest)),
+            "/receivers/{name}", .edit(.setup, .put, .admin) { ReceiverRoutes(handlers: $0).put },
+            .edit(.setup, .delete, .admin) { ReceiverRoutes(handlers: $0).delete }),
+        Row("/receivers/{name}/test", .on(.post, .admin) { ReceiverRoutes(handlers: $0).test }),
+        Row("/phone", .edit(.setup, .put, .operate) { PhoneRoutes(handlers: $0).put }),
+        Row("/phone/test", .on(.post, .operate) { PhoneRoutes(handlers: $0).test }),
         Row(
             "/fallback", .edit(.plant, .put, .admin) { FallbackRoutes(handlers: $0).put },
             .edit(.plant, .delete, .admin) { FallbackRoutes(handlers: $0).delete }),

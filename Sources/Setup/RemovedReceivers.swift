@@ -52,7 +52,8 @@ struct RemovedReceivers {
     mutating func follow(_ receivers: [Setup.Receiver], keys: [SecretKey], at now: Instant) -> [ReceiverEntry] {
         let addresses = Set(receivers.compactMap { $0.address.open(of: $0.name, keys: keys) } + ofFlags.map(\.address))
         let until = now.advanced(byMicroseconds: Self.keptFor).microseconds
-        for one in exchange(&inUse, with: receivers) where !receivers.contains(one) {
+        let present = Set(receivers)
+        for one in exchange(&inUse, with: receivers) where !present.contains(one) {
             removals.append(Removal(name: one.name, address: one.address, rules: one.rules, until: until))
         }
         let gone = removals.filter {

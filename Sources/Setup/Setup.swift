@@ -16,7 +16,9 @@ package struct Setup: Hashable, Sendable {
     package struct Receiver: Hashable, Sendable {
         package let name: String
         var address: SealedText
-        package let rules: [String]
+        package internal(set) var rules: [String]
+        /// Whose phone it is.
+        package internal(set) var person: String?
     }
 
     package struct Broker: Hashable, Sendable {
@@ -51,9 +53,9 @@ package struct Setup: Hashable, Sendable {
         let until: Instant
     }
 
-    package static let peopleMax = 200
+    package static let peopleMax = 2_000
     package static let keysMax = 500
-    package static let receiversMax = 32
+    package static let receiversMax = 2_000
     package static let rulesMax = 16
     package static let patternsMax = 16
     package static let topicsMax = 64

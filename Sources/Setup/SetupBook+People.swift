@@ -50,7 +50,11 @@ extension SetupBook {
         try await change(by: author) { setup throws(SetupError) in
             let index = try setup.known(name)
             if let role, role != .administrator { try setup.checkStepDown(of: index, by: author) }
+            let former = setup.people[index].places
             try setup.people[index].set(role, places: places)
+            for phone in setup.phones(of: name) where setup.people[index].places != former {
+                setup.receivers[phone].confine(to: setup.people[index].places)
+            }
             return "made \(setup.people[index].name) \(setup.people[index].rights)"
         }
     }
@@ -66,6 +70,7 @@ extension SetupBook {
         try await change(by: author) { setup throws(SetupError) in
             let index = try setup.known(name)
             try setup.checkStepDown(of: index, by: author)
+            for phone in setup.phones(of: name).reversed() { setup.receivers.remove(at: phone) }
             return "removed \(setup.people.remove(at: index).name)"
         }
     }

@@ -9,12 +9,16 @@ extension SetupBook {
     /// Why receivers of the set-up cannot be used on this node, by their names.
     package var receiverTroubles: [String: String] { state.withLock { $0.troubles } }
 
-    /// Adds or changes a receiver. A nil address or nil rules stay as they are.
-    package func putReceiver(_ name: String, address: String?, rules: [String]?, by author: String)
+    /// Adds or changes a receiver. What is nil stays as it is.
+    /// - Parameter person: Whose phone it is; empty for nobody's.
+    package func putReceiver(
+        _ name: String, address: String?, rules: [String]?, person: String? = nil, by author: String
+    )
         async throws(SetupError)
     {
         try await change(by: author) { setup throws(SetupError) in
-            try putReceiver(name, address: address, rules: rules, into: &setup)
+            let done = try putReceiver(name, address: address, rules: rules, into: &setup)
+            return try person.flatMap { person throws(SetupError) in try give(name, to: person, in: &setup) } ?? done
         }
     }
 
@@ -46,7 +50,9 @@ extension SetupBook {
             name: name, address: address, rules: rules ?? index.map { setup.receivers[$0].rules } ?? [])
         guard !known.contains(entry) else { return nil }
         try receivers.check(entry, beside: known.filter { $0.name != name })
-        let new = Setup.Receiver(name: name, address: try seal(address, of: name), rules: entry.rules)
+        let new = Setup.Receiver(
+            name: name, address: try seal(address, of: name), rules: entry.rules,
+            person: index.flatMap { setup.receivers[$0].person })
         if let index { setup.receivers[index] = new } else { setup.receivers.append(new) }
         return "\(index == nil ? "added" : "changed") the receiver \(name)"
     }
@@ -89,8 +95,8 @@ extension SetupBook {
         let keys = (try? keys.keys(.opening)) ?? []
         let former = removed.withLock { $0.follow(setup.receivers, keys: keys, at: clock.instant) }
         var troubles = receivers.use(entries + former)
-        for one in setup.receivers
-        where !receivers.isFixed(one.name) && !entries.contains(where: { $0.name == one.name }) {
+        let opened = Set(entries.map(\.name))
+        for one in setup.receivers where !receivers.isFixed(one.name) && !opened.contains(one.name) {
             troubles[one.name] = Self.locked
         }
         return troubles

@@ -68,14 +68,18 @@ package final class SetupBook: Grants, Service, CustomStringConvertible {
     }
 
     /// See `PlantService.change`.
+    /// - Parameter isOwn: Whether it concerns only its author, who then needs no right to the set-up.
     /// - Parameter change: Returns what the author has done, in words.
-    func change(by author: String?, _ change: (inout Setup) throws(SetupError) -> String?) async throws(SetupError) {
+    func change(by author: String?, isOwn: Bool = false, _ change: (inout Setup) throws(SetupError) -> String?)
+        async throws(SetupError)
+    {
         do {
             try await plant.change(by: author) { draft in
                 let old = Setup(draft.plant)
                 var new = old
                 draft.reason = try change(&new) ?? ""
                 new.write(over: old, into: &draft)
+                draft.isVouchedFor = isOwn
             }
         } catch PlantRefusal.conflict(let words) {
             throw .conflict(words)
@@ -115,7 +119,7 @@ package final class SetupBook: Grants, Service, CustomStringConvertible {
     /// Makes a key that may send readings.
     /// - Returns: The key, which is not kept.
     package func addKey(_ name: String, devices: [String], by author: String) async throws(SetupError) -> String {
-        let (name, secret) = (try Setup.name(name), Self.newSecret())
+        let (name, secret) = (try Setup.name(name), Self.newSecret(KeyGenerator.senderCharactersCount))
         // `starling keys new` separates patterns with bars.
         let devices = devices.flatMap { $0.split(separator: "|", omittingEmptySubsequences: false).map(String.init) }
         guard devices.count <= Setup.patternsMax, devices.allSatisfy({ DeviceID($0) != nil }) else {
@@ -146,9 +150,9 @@ package final class SetupBook: Grants, Service, CustomStringConvertible {
         }
     }
 
-    static func newSecret() -> String {
+    static func newSecret(_ charactersCount: Int = KeyGenerator.charactersCount) -> String {
         var random = SystemRandomNumberGenerator()
-        return KeyGenerator.make(scopes: [], using: &random).key
+        return KeyGenerator.make(scopes: [], charactersCount: charactersCount, using: &random).key
     }
 
     /// Lets all nodes learn of a new secret before its holder does. Behind a balancer, its first use may reach any node.

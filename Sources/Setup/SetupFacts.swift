@@ -73,12 +73,12 @@ extension Setup.Receiver: PlantSetting {
     package var key: FactKey { FactKey(Self.kind, name) }
 
     package var factValue: FactValue {
-        FactValue([("name", name)] + rules.map { ("rule", $0) }, secret: ["address": address])
+        FactValue([("name", name), ("person", person)] + rules.map { ("rule", $0) }, secret: ["address": address])
     }
 
     package init?(_ key: FactKey, _ value: FactValue) {
         guard let address: SealedText = value.opened("address") else { return nil }
-        self.init(name: key.subject, address: address, rules: value.list("rule"))
+        self.init(name: key.subject, address: address, rules: value.list("rule"), person: value["person"])
     }
 }
 

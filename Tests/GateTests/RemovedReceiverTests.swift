@@ -13,6 +13,8 @@ struct RemovedReceiverTests {
 
         var removed: [String] { entries.withLock { $0.filter(\.isRemoved).map(\.address) } }
 
+        let fixedEntries: [ReceiverEntry] = []
+
         func isFixed(_ name: String) -> Bool { false }
         func check(_ entry: ReceiverEntry, beside others: [ReceiverEntry]) {}
         func test(_ name: String) -> ReceiverTest? { nil }

@@ -16,6 +16,8 @@ struct SetupMergingTests {
     }
 
     private struct NoReceivers: ReceiverControl {
+        let fixedEntries: [ReceiverEntry] = []
+
         func isFixed(_ name: String) -> Bool { false }
         func check(_ entry: ReceiverEntry, beside others: [ReceiverEntry]) {}
         func use(_ entries: [ReceiverEntry]) -> [String: String] { [:] }

@@ -60,6 +60,7 @@ import Testing
             ("/alarms/{id}/accept", _), ("/alarms/{id}/reopen", _), ("/devices/{device_id}/relearn", _),
             ("/limits/{id}", _):
             .operate
+        case ("/coverage", .post), ("/phone", _), ("/phone/test", _): .operate
         case ("/places/{id}", _), ("/changes", .post), ("/changes/{id}/undo", _), ("/report/sign", _): .operate
         case ("/notes", .post), ("/work", .post), ("/views", .post), ("/history/strike", .post), ("/notes/{id}", _),
             ("/work/{id}", _), ("/views/{id}", _), ("/history/strike/{id}", _), ("/devices/{device_id}/replace", _):

@@ -12,6 +12,7 @@ import Testing
         "PUT /broker": ofSources, "DELETE /broker": ofSources, "POST /modbus/links": ofSources,
         "DELETE /modbus/links": ofSources, "POST /people/{name}/invitation": ofSessions,
         "DELETE /people/{name}/sessions": ofSessions,
+        "PUT /phone": "it adds a receiver or gives one a new address, and takes no alarm from any",
     ]
 
     @Test func everyRouteThatEditsThePlantIsAnActOfTheYear() {

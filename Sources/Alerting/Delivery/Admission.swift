@@ -12,6 +12,10 @@ final class Admission {
     private let time: Instant
     /// The name of the one receiver whose failure the alarm is about.
     private let failed: String?
+    /// The places of the alarm's devices; nil if they are unknown.
+    private let places: [Place]?
+    /// All receivers that the rules may give the alarm.
+    private(set) lazy var targets = settings.targetIndex.targets(for: places)
 
     init(
         _ alarm: Alarm, conversations: [String: Conversation], settings: AlertSettings, names: NameCatalogue,
@@ -21,7 +25,19 @@ final class Admission {
         (self.conversations, self.settings, self.names, self.time) = (conversations, settings, names, time)
         let subject: String? = alarm.alert.part == .receiver ? alarm.alert.subject : nil
         failed = subject.flatMap { name in settings.targets.count { $0.name == name } == 1 ? name : nil }
+        places = names.isKnown && !devices.contains(nil) ? devices.compactMap { $0.flatMap { names.places[$0] } } : nil
     }
+
+    /// Those of `targets`, and all that have heard of the alarm.
+    var concerned: [AlertTarget] { settings.targetIndex.targets(for: places, beside: conversations.keys) }
+
+    /// Those whose deliveries an alarm shows.
+    var listed: [AlertTarget] {
+        settings.targets.count > Self.listedMax ? concerned.filter { !settings.removed.contains($0) } : settings.targets
+    }
+
+    /// With more receivers than this, an alarm does not list those of other places.
+    private static let listedMax = 32
 
     func isAbout(_ target: AlertTarget) -> Bool { target.name == failed }
 
@@ -48,7 +64,7 @@ final class Admission {
         guard alert.cause == .system, target.name != settings.fallback,
             let rule = rulesInForce(for: target, at: time).first(where: \.confines)
         else { return nil }
-        let isTaken = settings.targets.contains { other in
+        let isTaken = settings.targetIndex.ofAllPlaces.contains { other in
             guard !isAbout(other), !isFailing(other) else { return false }
             let rules = rulesInForce(for: other, at: time)
             return !rules.contains { $0.isWait || ($0.confines && other.name != settings.fallback) }
@@ -64,10 +80,52 @@ final class Admission {
         return time.microseconds(since: message.created) >= settings.limits.receiverPatience
     }
 
+    /// How the rotas hold the alarm back from a receiver whose rules admit it. They pass over those who would not get it,
+    /// and hold nobody back if none is left.
+    func duty(of target: AlertTarget, at time: Instant? = nil) -> AlertRule? {
+        guard !settings.audience.duties.isEmpty else { return nil }
+        var (time, found) = (time ?? self.time, [(rota: Rota, wait: Int64?)]())
+        for device in devices where takes(target, device, at: time) {
+            let duties = settings.audience.duties.of(target.name, in: device.flatMap { names.places[$0] })
+            guard !duties.isEmpty else { return nil }
+            for duty in duties {
+                let line = duty.line(at: time, on: settings.clock).filter { phones in
+                    targets.contains {
+                        phones.contains($0.name) && takes($0, device, at: time) && ($0 == target || !isFailing($0))
+                    }
+                }
+                let rank = line.firstIndex { $0.contains(target.name) }
+                guard !line.isEmpty, rank != 0 else { return nil }
+                found.append((duty.rota, rank.map { Int64($0) * duty.rota.wait }))
+            }
+        }
+        return found.min { $0.wait ?? .max < $1.wait ?? .max }.map { AlertRule(of: $0.rota, wait: $0.wait) }
+    }
+
+    private func takes(_ target: AlertTarget, _ device: DeviceID?, at time: Instant) -> Bool {
+        rulesInForce(for: target, at: time).allSatisfy { $0.admits(alert, of: device, names: names) }
+    }
+
+    /// The times within a week at which a receiver's rules or duties change, and the waits that they ask for.
+    func turns(of target: AlertTarget) -> (times: [Instant], waits: [Int64]) {
+        let minute = WeekHours.minute(of: time, on: settings.clock)
+        let whole = time.advanced(byMicroseconds: -(time.microseconds % 60_000_000))
+        let rules = settings.ruleIndex[target].all + [duty(of: target)].compactMap(\.self)
+        let ends = rules.filter { $0.hours != .always }.flatMap(\.hours.ends).map { end in
+            settings.clock.time(
+                minutes: (end - minute + WeekHours.minutesPerWeek) % WeekHours.minutesPerWeek, after: whole)
+        }
+        let duties = (places ?? []).flatMap { settings.audience.duties.of(target.name, in: $0) }
+        return (
+            ends + duties.flatMap { $0.rota.handOvers(after: time, $0.calendars, on: settings.clock) },
+            rules.compactMap(\.wait)
+        )
+    }
+
     /// Whether the alarm is high, and no receiver's rules admit it, or one device of its incident.
     func needsFallback(at time: Instant?) -> Bool {
         guard alert.priority == .high else { return false }
-        let all = settings.targets.filter { !isAbout($0) }.map { rulesInForce(for: $0, at: time) }
+        let all = targets.filter { !isAbout($0) }.map { rulesInForce(for: $0, at: time) }
         return devices.contains { device in
             !all.contains { $0.allSatisfy { $0.admits(alert, of: device, names: names) } }
         }

@@ -46,6 +46,13 @@ package struct AlertRule: Hashable, Sendable, CustomStringConvertible {
         (self.receiver, self.hours, self.condition) = (receiver, hours ?? .always, condition)
     }
 
+    /// How a rota holds an alarm back from a receiver.
+    /// - Parameter wait: Nil while the receiver is off duty.
+    init(of rota: Rota, wait: Int64?) {
+        (receiver, hours, condition) = (nil, .always, wait.map(Condition.unseen) ?? .priorities([]))
+        description = (wait == nil ? "off duty in " : "next on duty in ") + rota.place
+    }
+
     private static func condition(_ words: ArraySlice<Substring>) -> Condition? {
         if words == ["nothing"] { return .priorities([]) }
         if words == ["repeat", "never"] { return .repeats(nil) }
@@ -111,8 +118,9 @@ package struct AlertRule: Hashable, Sendable, CustomStringConvertible {
     /// Of two rules that set the same time, the one that names a receiver counts, and then the one with hours.
     var rank: Int { (receiver == nil ? 0 : 2) + (hours == .always ? 0 : 1) }
 
-    /// Whether the rule only delays the first message.
-    var isWait: Bool { if case .unseen = condition { true } else { false } }
+    /// By how many microseconds the rule delays the first message, if that is all it does.
+    var wait: Int64? { if case .unseen(let wait) = condition { wait } else { nil } }
+    var isWait: Bool { wait != nil }
 
     // MARK: Contradictions
 

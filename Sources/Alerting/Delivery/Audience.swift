@@ -13,6 +13,7 @@ package struct Audience: Hashable, Sendable {
     package var fallback: String?
     /// The places of each person who sees only some.
     package var readers: [[Place]] = []
+    package var duties = Duties()
 
     package init(targets: [AlertTarget] = [], rules: [AlertRule] = [], filter: AlertFilter = AlertFilter()) {
         (self.targets, self.rules, self.filter) = (targets, rules, filter)
@@ -36,10 +37,10 @@ package struct Audience: Hashable, Sendable {
         return AlertFlags(FactValue(lists.flatMap { name, texts in texts.sorted().map { (name, $0) } }))
     }
 
-    /// What a node's flags mean in a plant: their places have today's paths, and the plant names the fallback.
+    /// What a node's flags mean in a plant: their places have today's paths, and the plant names the fallback and the rotas.
     package func following(_ plant: PlantState) -> Audience {
         var new = self
-        new.fallback = plant.fallback
+        (new.fallback, new.duties) = (plant.fallback, Duties(plant))
         new.readers = plant.facts.all(of: SetupKind.person.rawValue).sorted { $0.key < $1.key }
             .map { $0.value.list("place").map(Place.init) }.filter { !$0.isEmpty }
         guard !filter.places.isEmpty || rules.contains(where: { $0.selector?.places != nil }),
@@ -56,9 +57,10 @@ package struct Audience: Hashable, Sendable {
     /// With the receivers of the plant, which may be a draft's. They have no addresses, and so serve only to foretell.
     package func adding(receiversOf plant: PlantState, where isUsable: (Fact) -> Bool = { _ in true }) -> Audience {
         var new = self
+        let fixed = Set(targets.map(\.name))
         for fact in plant.facts.all(of: SetupKind.receiver.rawValue).sorted(by: { $0.key < $1.key }) {
             let name = fact.key.subject
-            guard !fact.value.isRemoved, !targets.contains(where: { $0.name == name }), isUsable(fact) else { continue }
+            guard !fact.value.isRemoved, !fixed.contains(name), isUsable(fact) else { continue }
             new.targets.append(AlertTarget(id: "", label: "", name: name))
             new.rules += fact.value.list("rule").compactMap { AlertRule("\(name): \($0)", receivers: [name]) }
         }

@@ -56,6 +56,9 @@ package final class DeliveryPlan {
         admission = Admission(alarm, conversations: conversations, settings: settings, names: names, at: time)
     }
 
+    /// The receivers that may be owed something, also removed ones.
+    var targets: [AlertTarget] { admission.concerned }
+
     private var alert: Alert { alarm.alert }
     private var limits: AlertLimits { settings.limits }
     private var isUnseen: Bool { alarm.acknowledgement(at: time) == nil && !alarm.isShelved(at: time) }
@@ -178,8 +181,8 @@ package final class DeliveryPlan {
     /// See `Alarm.isUntaken`. A receiver that was told before its quiet hours began has taken the alarm.
     package var isUntaken: Bool {
         guard alert.priority == .high, !alarm.isOver, !alert.episode.series.device.isOfDemo, alert.part != .receiver,
-            !settings.targets.contains(where: {
-                $0.name != settings.fallback && conversations[$0.id]?.isOpen == true
+            !targets.contains(where: {
+                $0.name != settings.fallback && conversations[$0.id]?.isOpen == true && !settings.removed.contains($0)
             })
         else { return false }
         return admission.needsFallback(at: time)
@@ -189,12 +192,14 @@ package final class DeliveryPlan {
     /// The rule that holds the alarm back from a receiver.
     private func obstacle(to target: AlertTarget, at time: Instant? = nil) -> AlertRule? {
         let rules = admission.rulesInForce(for: target, at: time)
-        guard !rules.isEmpty, target.name != settings.fallback || !admission.needsFallback(at: time) else { return nil }
-        if let rule = admission.refusal(of: target, among: rules, at: time) { return rule }
-        let waits = rules.filter(\.isWait)
-        guard let rule = waits.max(by: { $0.rank < $1.rank }), case .unseen(let wait) = rule.condition else {
-            return nil
+        if !rules.isEmpty {
+            guard target.name != settings.fallback || !admission.needsFallback(at: time) else { return nil }
+            if let rule = admission.refusal(of: target, among: rules, at: time) { return rule }
         }
+        let own = rules.filter(\.isWait).max { $0.rank < $1.rank }
+        let holding = [admission.duty(of: target, at: time), own].compactMap(\.self)
+        guard let rule = holding.max(by: { $0.wait ?? .max < $1.wait ?? .max }) else { return nil }
+        guard let wait = rule.wait else { return rule }
         let waited = (time ?? self.time).microseconds(since: unseenSince(for: wait))
         return isUnseen && !alarm.isOver && (waited >= wait || waited < -Alert.aheadMax) ? nil : rule
     }
@@ -221,7 +226,10 @@ package final class DeliveryPlan {
         let start = max(
             lastEnd == nil ? alert.episode.start : alert.through,
             alert.cause == .silence ? alert.episode.peak : .distantPast)
-        let others = settings.targets.filter { !settings.ruleIndex[$0].hasWait }
+        let others = admission.targets.filter { other in
+            !settings.ruleIndex[other].hasWait
+                && ![time, start].contains { admission.duty(of: other, at: $0)?.isWait == true }
+        }
         let isAboutToBeTold = told.isEmpty && others.contains { if case .start = owed(to: $0) { true } else { false } }
         guard let first = isAboutToBeTold ? time : told.map(\.made).min() else { return start }
         // A wait does not begin anew when another receiver comes on duty, also if it runs out at that very moment.
@@ -233,20 +241,8 @@ package final class DeliveryPlan {
 
     /// The first time within a week at which the rules admit the alarm as it is.
     private func release(for target: AlertTarget) -> Instant? {
-        let rules = settings.ruleIndex[target]
-        guard rules.hasWait || rules.hasHours else { return nil }
-        let minute = WeekHours.minute(of: time, on: settings.clock)
-        let whole = time.advanced(byMicroseconds: -(time.microseconds % 60_000_000))
-        var times: Set<Instant> = []
-        for rule in rules.all {
-            if case .unseen(let wait) = rule.condition {
-                times.insert(unseenSince(for: wait).advanced(byMicroseconds: wait))
-            }
-            for end in rule.hours == .always ? [] : rule.hours.ends {
-                let ahead = (end - minute + WeekHours.minutesPerWeek) % WeekHours.minutesPerWeek
-                times.insert(settings.clock.time(minutes: ahead, after: whole))
-            }
-        }
+        let (turns, waits) = admission.turns(of: target)
+        let times = Set(turns + waits.map { unseenSince(for: $0).advanced(byMicroseconds: $0) })
         return times.sorted().first { $0 > time && obstacle(to: target, at: $0) == nil }
     }
 
@@ -260,7 +256,7 @@ package final class DeliveryPlan {
         let common =
             alert.fate == .unwanted
             ? search.first(on: Alarm(alert)) { leader } ?? (alert.isDoubtful ? .doubt : nil) : nil
-        return settings.targets.map { status(for: $0, common.map(Owed.held) ?? owed(to: $0)) } + endsOwedToRemoved
+        return admission.listed.map { status(for: $0, common.map(Owed.held) ?? owed(to: $0)) } + endsOwedToRemoved
     }
 
     private var endsOwedToRemoved: [DeliveryStatus] {

@@ -58,7 +58,11 @@ struct Messenger: Hashable, Sendable {
 
     mutating func send(_ book: AlarmBook, _ step: inout Step) {
         outbox.writes.start(book.limits, &step)
+        // Each idle target would search all messages for its own, so one search serves them all.
+        var awaiting: Set<String>?
         for target in outbox.targets where !outbox.isEmpty {
+            if awaiting == nil, outbox.lanes[target.id]?.turns.isEmpty != false { awaiting = outbox.awaitingTargets }
+            guard target.forgets || awaiting?.contains(target.id) != false else { continue }
             if target.forgets, !book.context.settings.removed.contains(target) { repeatAlarms(to: target, book, &step) }
             outbox.post(to: target, &step)
         }
@@ -181,7 +185,7 @@ struct Messenger: Hashable, Sendable {
         -> [(AlertTarget, Int64)]
     {
         var ends: [(AlertTarget, Int64)] = []
-        for target in outbox.targets {
+        for target in plan.targets {
             let conversation = outbox.conversations[stored.id][target.id] ?? Conversation()
             if let key = outbox.unheardReminder(in: conversation) {
                 let body =
@@ -286,14 +290,5 @@ struct Messenger: Hashable, Sendable {
         let bodies = part.map { body(of: $0.alert, $0.isEnded ? .end : .start, on: nil, to: target, book) }
         outbox.post(
             repetition: bodies, through: part.count < due.count ? part.last?.alert.id : nil, to: target.id, &step)
-    }
-}
-
-extension Alert {
-    /// The message of an end cannot wait for the newer reading that gives a cancelled silence its length (`CancelledSilences`).
-    fileprivate func ended(toldAt time: Instant) -> Alert {
-        var alert = self
-        if isVoid, episode.kind == .silence { alert.episode.end = max(through, time) }
-        return alert
     }
 }

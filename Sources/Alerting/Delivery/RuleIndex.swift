@@ -21,10 +21,10 @@ struct RuleIndex: Hashable, Sendable {
 
     init(_ rules: [AlertRule]) {
         selectors = rules.compactMap(\.selector).filter { $0.devices != nil }
-        common = Rules(rules.filter { $0.receiver == nil })
-        named = Set(rules.compactMap(\.receiver)).reduce(into: [:]) { named, name in
-            named[name] = Rules(rules.filter { $0.receiver ?? name == name })
-        }
+        let shared = rules.indices.filter { rules[$0].receiver == nil }
+        common = Rules(shared.map { rules[$0] })
+        named = Dictionary(grouping: rules.indices.filter { rules[$0].receiver != nil }) { rules[$0].receiver ?? "" }
+            .mapValues { Rules(($0 + shared).sorted().map { rules[$0] }) }
     }
 
     subscript(target: AlertTarget) -> Rules { named[target.name] ?? common }

@@ -4,7 +4,7 @@ import Telemetry
 /// What the members of one incident have in common (docs/develop/decisions/0068).
 struct IncidentKey: Hashable, Sendable {
     let group: AlertGroup
-    /// The positions of the rules and people that select the devices.
+    /// The positions of the rules, people and rotas that select the devices.
     let circle: Set<Int>
     var site: Place?
 
@@ -14,8 +14,7 @@ struct IncidentKey: Hashable, Sendable {
 /// Tells which devices have the same receivers and readers, and which are in one site, such as a shop.
 struct Circles: Hashable, Sendable {
     private(set) var names = NameCatalogue()
-    private var rules: [AlertRule] = []
-    private var readers: [[Place]] = []
+    private var audience = Audience()
     private var selecting = SelectorIndex<Int>()
     /// The number of devices in and below each place.
     private var sizes: [Place: Int] = [:]
@@ -23,10 +22,12 @@ struct Circles: Hashable, Sendable {
 
     /// - Returns: Whether a device's key may have changed.
     mutating func follow(_ settings: AlertSettings, _ new: NameCatalogue) -> Bool {
-        guard new.digest != names.digest || settings.rules != rules || settings.readers != readers else { return false }
+        let audience = settings.audience
+        guard new.digest != names.digest || audience != self.audience else { return false }
         if new.places != names.places { findSites(in: new, settings.limits) }
-        (names, rules, readers, selecting) = (new, settings.rules, settings.readers, SelectorIndex())
-        let selectors = rules.compactMap(\.deviceSelector) + readers.map { Selector(places: $0) }
+        (names, self.audience, selecting) = (new, audience, SelectorIndex())
+        let areas = audience.readers + audience.duties.places.map { [$0] }
+        let selectors = audience.rules.compactMap(\.deviceSelector) + areas.map { Selector(places: $0) }
         for (position, selector) in selectors.enumerated() { selecting.add(position, for: selector) }
         return true
     }

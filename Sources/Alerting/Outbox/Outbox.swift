@@ -159,6 +159,8 @@ struct Outbox: Hashable, Sendable {
 
     // MARK: Sending
 
+    var awaitingTargets: Set<String> { Set(pending.keys.lazy.map(\.target)) }
+
     mutating func discardRankings() { for index in lanes.indices { lanes.values[index].turns = [] } }
 
     mutating func post(to target: AlertTarget, _ step: inout Step) {

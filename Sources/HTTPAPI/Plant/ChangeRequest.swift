@@ -132,7 +132,7 @@ extension PlaceView {
             case AlarmLimit.kind: AlarmLimit(key, value).map { owns($0, in: plant.names) } ?? true
             case FittingRecord.kind:
                 FittingRecord(key, value).map { has(places[$0.fitting.old]) || has(places[$0.fitting.new]) } ?? false
-            case PlaceCalendar.kind: PlaceCalendar(key, value).map { has(Place($0.place)) } ?? true
+            case PlaceCalendar.kind, Rota.kind: value["place"].map { has(Place($0)) } ?? true
             case Work.kind: Work(key, value).map { owns($0.entry) } ?? true
             case MovedPlace.kind:
                 MovedPlace(key, edit.new).map { has(Place($0.path)) && has(Place($0.formerPath)) } ?? false

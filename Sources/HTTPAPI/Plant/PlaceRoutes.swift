@@ -3,9 +3,10 @@ import HTTPServer
 import HTTPTypes
 import Plant
 import Ports
+import Setup
 import Telemetry
 
-/// `/places`: lists, renames and moves places, and sets their calendars.
+/// `/places`: lists, renames and moves places, and sets their calendars and rotas.
 struct PlaceRoutes {
     let handlers: Handlers
 
@@ -13,10 +14,11 @@ struct PlaceRoutes {
         let plant = try await handlers.asking { () async throws(StoreError) in try await handlers.plant.freshPlant() }
         let tree = PlaceTree(plant)
         let formers = Dictionary(grouping: tree.forwards) { Place($0.value) }
+        let rotas = plant.rotas
         var json = JSONWriter()
         json.array(tree.all.filter { isVisible($0.path) }) { json, place in
             json.object { json in
-                write(place, in: tree, plant, to: &json)
+                write(place, in: tree, plant, rotas[place.place], to: &json)
                 json.member("former_paths", (formers[place.place] ?? []).map(\.key.text).sorted())
             }
         }
@@ -29,11 +31,13 @@ struct PlaceRoutes {
         if let file = try await CalendarPatch(fileIn: call, handlers) {
             (body, calendar) = (nil, file)
         } else {
-            let members = ["name", "parent", "path"] + CalendarPatch.members
+            let members = ["name", "parent", "path"] + CalendarPatch.members + RotaPatch.members
             let object = try await handlers.patch(call, members: members, example: #"{"name":"Cold room"}"#)
             (body, calendar) = (object, try CalendarPatch(object))
         }
-        var path = ""
+        let rota = try RotaPatch(body)
+        let fixed = handlers.settings.setup?.receivers.fixedEntries.map(\.name) ?? []
+        var (path, warnings) = ("", [String]())
         let draft = try await handlers.plant.change(by: call.caller.name) { draft in
             let tree = PlaceTree(draft.plant)
             guard let place = tree[id: id], isVisible(place.path) else { throw PlantRefusal.unknownPlace }
@@ -42,10 +46,14 @@ struct PlaceRoutes {
             guard isVisible(path) else { throw Problem.otherPlaces }
             try draft.move(place: id, to: path)
             try calendar.apply(to: path, in: &draft)
+            warnings = try rota.apply(to: path, in: &draft, beside: fixed)
         }
         let tree = PlaceTree(draft.plant)
         return handlers.secret { json in
-            if let place = tree[Place(path)] { write(place, in: tree, draft.plant, to: &json) }
+            if let place = tree[Place(path)] {
+                write(place, in: tree, draft.plant, draft.plant.rotas[place.place], to: &json)
+            }
+            if !warnings.isEmpty { json.member("warnings", warnings) }
             if let skipped = calendar.skipped { json.member("skipped", skipped) }
         }
     }
@@ -87,7 +95,9 @@ struct PlaceRoutes {
 
     private func isVisible(_ path: String) -> Bool { (handlers.node as? PlaceView)?.has(Place(path)) ?? true }
 
-    private func write(_ place: PlaceTree.Entry, in tree: PlaceTree, _ plant: PlantState, to json: inout JSONWriter) {
+    private func write(
+        _ place: PlaceTree.Entry, in tree: PlaceTree, _ plant: PlantState, _ rota: Rota?, to json: inout JSONWriter
+    ) {
         let parent = tree[place.place.parent].flatMap { isVisible($0.path) ? $0.id : nil }
         json.member("id", place.id)
         json.member("path", place.path)
@@ -96,6 +106,11 @@ struct PlaceRoutes {
         json.value(parent)
         json.key("devices")
         json.value(place.devicesCount)
+        if let rota {
+            let (now, clock) = (handlers.node.receiptTime(), handlers.node.archive.localClock)
+            let who = rota.who(at: now, plant.limitIndex.calendars.around(place.place), on: clock)
+            rota.writeMembers(onDuty: who, to: &json)
+        }
         guard let calendar = plant.limitIndex.calendars[place.place] else { return }
         json.member("open", calendar.open?.text)
         json.member("holidays", calendar.holidays.map(\.text))

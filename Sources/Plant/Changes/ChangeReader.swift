@@ -5,7 +5,8 @@ extension FactKey {
     /// What the routes of this setting ask for. A kind that is not named here is for administrators.
     package var scopes: (read: Scope, edit: Scope) {
         switch kind {
-        case NameEntry.kind, AlarmLimit.kind, Work.kind, MovedPlace.kind, FittingRecord.kind, PlaceCalendar.kind:
+        case NameEntry.kind, AlarmLimit.kind, Work.kind, MovedPlace.kind, FittingRecord.kind, PlaceCalendar.kind,
+            Rota.kind:
             (.read, .operate)
         case Mute.kind, SetupKind.receiver.rawValue: (.read, .admin)
         default: (.admin, .admin)

@@ -24,13 +24,15 @@ extension [PlaceCalendar] {
 }
 
 extension PlantDraft {
+    func newID(forSettingOf path: String) -> String { "\(tick.member)-\(PlaceTree.id(of: Place(path), beside: []))" }
+
     /// - Parameter holidays: Nil keeps them, as nil keeps the hours and `.some(nil)` removes them.
     package mutating func setCalendar(of path: String, open: LimitHours??, holidays: [PlaceCalendar.Holiday]?)
         throws(PlantRefusal)
     {
         guard !hasOlderNodes else { throw .conflict("nodes of 0.3 know no calendars: upgrade all nodes first") }
         let old = plant.limitIndex.calendars[Place(path)]
-        let id = old?.id ?? "\(tick.member)-\(PlaceTree.id(of: Place(path), beside: []))"
+        let id = old?.id ?? newID(forSettingOf: path)
         let new = PlaceCalendar(id: id, place: path, open: open ?? old?.open, holidays: holidays ?? old?.holidays ?? [])
         guard new.holidays.count <= PlaceCalendar.holidaysMax else {
             throw .conflict("a place has at most \(PlaceCalendar.holidaysMax) holidays: leave out those that are over")

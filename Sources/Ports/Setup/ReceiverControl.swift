@@ -60,6 +60,9 @@ package protocol ReceiverControl: Sendable {
     /// Whether the node's flags or files set a receiver of this name. Those win.
     func isFixed(_ name: String) -> Bool
 
+    /// The receivers of the node's flags and files.
+    var fixedEntries: [ReceiverEntry] { get }
+
     /// Refuses an entry that could not work beside the node's own receivers and the `others`.
     func check(_ entry: ReceiverEntry, beside others: [ReceiverEntry]) throws(SetupError)
 

@@ -83,3 +83,10 @@ extension [PlaceCalendar] {
         return open == nil ? TimeSpans() : TimeSpans([.distantPast ..< .distantFuture]).subtracting(closed)
     }
 }
+
+extension Dictionary where Key == Place {
+    /// The values of a place and of those around it, the innermost first.
+    package func around(_ place: Place) -> [Value] {
+        isEmpty ? [] : sequence(first: place) { $0 == .whole ? nil : $0.parent }.compactMap { self[$0] }
+    }
+}

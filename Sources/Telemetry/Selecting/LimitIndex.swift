@@ -53,8 +53,7 @@ package struct LimitIndex: Hashable, Sendable {
 
     private func rests(of clauses: LimitClauses, on device: DeviceID) -> Rests {
         let pauses = clauses.circumstance.flatMap { situation.pauses[$0.cue(beside: device, fittings)] }
-        let areas = sequence(first: places[device] ?? .whole) { $0 == .whole ? nil : $0.parent }
-        let own = clauses.hours?.opening == nil ? [] : areas.compactMap { calendars[$0] }
+        let own = clauses.hours?.opening == nil ? [] : calendars.around(places[device] ?? .whole)
         var rests = Rests(of: clauses, pauses: pauses ?? CuePauses(), calendars: own, on: situation.clock)
         if !situation.awaited.isEmpty { rests.awaitedSince = clauses.circumstance.flatMap { situation.awaited[$0] } }
         return rests

@@ -28,7 +28,7 @@ import Testing
     }
 
     /// Lets time pass, and returns each message as its target and its occasion, or `end`.
-    private static func run(_ bench: inout AlertBench, for seconds: Int, seen: [Alarm] = []) -> [String] {
+    static func run(_ bench: inout AlertBench, for seconds: Int, seen: [Alarm] = []) -> [String] {
         var told: [String] = []
         for _ in 0..<seconds / 5 {
             bench.answerLook { $0.handled = seen }

@@ -16,7 +16,7 @@ private struct Chain {
         bench = AlertBench.sender(
             {
                 $0.targets = ["a", "b", "office"].map { AlertTarget(id: $0, label: "", name: $0) }
-                ($0.rules, $0.readers) = (rules.compactMap { AlertRule($0) }, readers.map { [Place($0)] })
+                ($0.rules, $0.audience.readers) = (rules.compactMap { AlertRule($0) }, readers.map { [Place($0)] })
             }, activeDevices: active)
         bench.core.names = NameCatalogue().applying(
             places.enumerated().map { NameEntry(DeviceID(unchecked: "d\($0)"), .place, $1) })

@@ -11,7 +11,17 @@ struct WorkingMonth {
 
     static let start = Instant(microseconds: 1_772_409_600_000_000)
     static let places = ["north": "North", "south": "South", "room": "Office", "heater": "Dairy", "pump": "Dairy"]
+    /// The office's holiday is the third day.
+    static let (officeHours, holiday) = ("mon-fri 07:00-18:00", "2026-03-04")
+    static let earlyHours = "mon-sat 04:00-11:00"
     private static let day = 1_440
+
+    private static func isWorkday(_ number: Int) -> Bool { number % 7 < 5 && number != 2 }
+
+    /// The phone that is on duty for a device.
+    static func phone(of device: String, at minute: Int) -> String {
+        (places[device] ?? "") + (minute / day % 7 < 6 && (240..<660).contains(minute % day) ? "-early" : "-late")
+    }
 
     static let limits = [
         AlarmLimit(
@@ -23,7 +33,7 @@ struct WorkingMonth {
         ),
         AlarmLimit(
             id: "cosy", metric: Metric(unchecked: "t"), place: "Office", low: 19, high: nil, patience: 5 * minute,
-            clauses: LimitClauses(hours: LimitHours("mon-fri 07:00-18:00"))),
+            clauses: LimitClauses(hours: LimitHours("open"))),
         AlarmLimit(
             id: "hot", metric: Metric(unchecked: "t"), devices: GlobPattern(literal: "heater"), low: 72, high: nil,
             priority: .high,
@@ -42,7 +52,7 @@ struct WorkingMonth {
             let (first, late) = (number * Self.day, Int(random.next() % 100))
             let choice = (Int(seed % 4) + number) % 4
             switch choice {
-            case 0 where number % 7 < 5:
+            case 0 where Self.isWorkday(number):
                 faults.append(Fault(device: "room", minutes: first + 900 + late..<first + 1_020 + late))
             case 0, 1: faults.append(Fault(device: "north", minutes: first + 600 + late..<first + 690 + late))
             case 2: faults.append(Fault(device: "heater", minutes: first + 590 + late..<first + 640 + late))
@@ -60,7 +70,7 @@ struct WorkingMonth {
             values[[shop, "defrost"]] = clock % 360 < 30 || (isFaulty && fault?.isStuckDefrost == true) ? 1 : 0
             values[[shop, "t"]] = isFaulty || clock % 360 < 45 ? -5 : -20
         }
-        let isHeated = minute / Self.day % 7 < 5 && (390..<1_110).contains(clock)
+        let isHeated = Self.isWorkday(minute / Self.day) && (390..<1_110).contains(clock)
         values[["room", "t"]] = isHeated && fault?.device != "room" ? 21 : 15
         values[["pump", "flow"]] = (480..<720).contains(clock) ? 12 : 0
         values[["heater", "t"]] = (487..<720).contains(clock) && fault?.device != "heater" ? 74 : 40

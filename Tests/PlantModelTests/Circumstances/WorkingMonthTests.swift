@@ -6,32 +6,36 @@ import Simulation
 import Telemetry
 import Testing
 
-/// Defrosts, nights and stops raise no limit's alarm, and each fault reaches its own phone, while the node restarts.
+/// Defrosts, nights, holidays and stops raise no limit's alarm, and each fault reaches the phone on duty, while the node restarts.
 @Suite(.tags(.seeded)) struct WorkingMonthTests {
     /// After this many minutes, the last message of a fault has gone out.
     private static let aftermath = 20
 
-    @Test func onlyFaultsRing() {
+    @Test func onlyFaultsRing() throws {
         let (seeds, days) = (Depth.seeds(quick: 2, deep: 2), Depth.choose(quick: 3, deep: 30))
-        for seed in seeds { #expect(Self.live(days: days, seed: seed) == [], "seed \(seed)") }
+        for seed in seeds { #expect(try Self.live(days: days, seed: seed) == [], "seed \(seed)") }
     }
 
-    @Test func aLimitWithoutItsClausesIsFound() {
+    @Test func aLimitWithoutItsClausesIsFound() throws {
         let plain = WorkingMonth.limits.map { $0.with(LimitClauses(kind: $0.clauses.kind)) }
-        #expect(Self.live(days: 0, seed: 1, plain).contains { $0.contains("without a fault") })
+        #expect(try Self.live(days: 0, seed: 1, plain).contains { $0.contains("without a fault") })
     }
 
-    private static func start(_ limits: [AlarmLimit], sendsChanges: Bool) -> YearWorld {
+    private static func start(_ limits: [AlarmLimit], sendsChanges: Bool) throws -> YearWorld {
         var draft = PlantDraft(of: PlantState([]), by: nil, at: WorkingMonth.start)
         for (device, place) in WorkingMonth.places {
             draft.name(.place, place, of: device)
-            draft.phone(place, "only place \(place)")
+            for turn in ["early", "late"] { draft.phone("\(place)-\(turn)", "only place \(place)") }
+            let early = Rota.Turn([place + "-early"], hours: LimitHours(WorkingMonth.earlyHours))
+            try draft.setRota(of: place, turns: [Rota.Turn([place + "-late"]), early], wait: nil)
             // A sender of changes may be quiet for a weekend.
             for metric in sendsChanges ? ["t", "defrost", "flow"] : [] {
                 draft.name(.holdsFor(Metric(unchecked: metric)), "3d", of: device)
             }
         }
         for shop in ["north", "south"] { draft.name(.kind, "Freezer", of: shop) }
+        let holiday = try #require(PlaceCalendar.Holiday(WorkingMonth.holiday))
+        try draft.setCalendar(of: "Office", open: LimitHours(WorkingMonth.officeHours), holidays: [holiday])
         for limit in limits { draft.set(limit) }
         let world = YearWorld(at: WorkingMonth.start, YearWorld.Habits.allCases[sendsChanges ? 1 : 0])
         world.follow(draft.plant, Audience().following(draft.plant).adding(receiversOf: draft.plant), hasStore: true)
@@ -39,8 +43,8 @@ import Testing
     }
 
     /// - Returns: What went wrong.
-    private static func live(days: Int, seed: UInt64, _ limits: [AlarmLimit] = WorkingMonth.limits) -> [String] {
-        let (month, world) = (WorkingMonth(days: days, seed: seed), start(limits, sendsChanges: seed % 2 == 0))
+    private static func live(days: Int, seed: UInt64, _ limits: [AlarmLimit] = WorkingMonth.limits) throws -> [String] {
+        let (month, world) = (WorkingMonth(days: days, seed: seed), try start(limits, sendsChanges: seed % 2 == 0))
         var (random, wrong, rung) = (SeededGenerator(seed: ~seed), [String](), Set<Int>())
         for minute in 0..<max(60, days * 1_440) {
             world.values = month.values(at: minute + 1)
@@ -52,7 +56,11 @@ import Testing
                     $0.device == device && $0.minutes.lowerBound <= minute && minute < $0.minutes.upperBound + aftermath
                 }
                 let words = "\(message.ending.map { "\($0)" } ?? "the start") of \(device) in minute \(minute)"
-                if message.phone != WorkingMonth.places[device] { wrong.append("\(words) goes to \(message.phone)") }
+                // An end goes to all who were told.
+                let times = message.ending == nil ? [minute, minute + 1] : [0, 300]
+                if !times.map({ WorkingMonth.phone(of: device, at: $0) }).contains(message.phone) {
+                    wrong.append("\(words) goes to \(message.phone)")
+                }
                 if let own, message.ending == nil { rung.insert(own) }
                 if own == nil, message.ending == nil { wrong.append("\(words) comes without a fault") }
                 if let own, message.ending == .recovered, month.faults[own].minutes.contains(minute + 1) {

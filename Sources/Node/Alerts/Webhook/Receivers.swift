@@ -52,7 +52,6 @@ package final class Receivers: AlertPoster, ReceiverControl {
 
     // MARK: Changes
 
-    /// The receivers of the settings, as the page would write them.
     package var fixedEntries: [ReceiverEntry] {
         fixed.urls.map(\.address).map { one in
             let rules = fixed.rules.filter { $0.receiver == one.name }.map {
@@ -88,6 +87,7 @@ package final class Receivers: AlertPoster, ReceiverControl {
         var troubles: [String: String] = [:]
         let unused = stored.withLock { stored in
             var old = exchange(&stored, with: Stored()).posters
+            let fixedIDs = Set(fixedPoster.targets.map(\.id))
             for entry in entries where !entry.isRemoved {
                 guard let (url, rules) = try? Self.parsed(entry) else {
                     troubles[entry.name] = "this node does not understand its address or its rules; upgrade the node"
@@ -102,8 +102,7 @@ package final class Receivers: AlertPoster, ReceiverControl {
                     continue
                 }
                 if let (field, reason) = objection(to: url, rules) { troubles[entry.name] = "its \(field) \(reason)" }
-                guard !(fixedPoster.targets + stored.audience.targets).contains(where: { $0.id == url.target.id })
-                else {
+                guard !fixedIDs.contains(url.target.id), stored.posters[url.target.id] == nil else {
                     troubles[entry.name] = "another receiver has its address; remove one of them"
                     continue
                 }
@@ -116,7 +115,7 @@ package final class Receivers: AlertPoster, ReceiverControl {
                 let renamed = ReceiverEntry(
                     name: "\(entry.name)-removed-\(index)", address: entry.address, rules: entry.rules)
                 guard let (url, rules) = try? Self.parsed(renamed), stored.posters[url.target.id] == nil,
-                    !fixedPoster.targets.contains(where: { $0.id == url.target.id })
+                    !fixedIDs.contains(url.target.id)
                 else { continue }
                 stored.audience.removed.append(url.target)
                 stored.audience.rules += rules

@@ -8,24 +8,28 @@ import Setup
 import Telemetry
 
 /// `/receivers`: who is told of alarms, and whether that works. No answer shows an address.
-extension Handlers {
-    func getReceivers(_ call: Call) async throws -> Answer {
+struct ReceiverRoutes {
+    let handlers: Handlers
+
+    func list(_ call: Call) async throws -> Answer {
         let receivers = try await receivers()
         var json = JSONWriter()
-        let portable = try call.query().flag("portable") ? PortableRules(plant.plant) : nil
+        let portable = try call.query().flag("portable") ? PortableRules(handlers.plant.plant) : nil
         json.array(receivers) { write($1, portable, to: &$0) }
         return Answer(json: json, headers: [.cacheControl: "no-store"])
     }
 
-    func putReceiver(_ call: Call) async throws -> Answer {
+    func put(_ call: Call) async throws -> Answer {
         let name = try call.name()
-        let body = try await setupBody(
-            call, members: ["address", "rules"],
+        let body = try await handlers.setupBody(
+            call, members: ["address", "rules", "person"],
             example: #"{"address":"ntfy+https://ntfy.sh/TOPIC","rules":["only high"]}"#)
         let address = try body.text("address")?.trimmingCharacters(in: .whitespacesAndNewlines)
-        let rules = try body.rules(ofReceiver: name)
-        try await setUp { book throws(SetupError) in
-            try await book.putReceiver(name, address: address, rules: rules, by: call.caller.name)
+        let (rules, person) = (
+            try body.rules(ofReceiver: name), body.isRemoval("person") ? "" : try body.text("person")
+        )
+        try await handlers.setUp { book throws(SetupError) in
+            try await book.putReceiver(name, address: address, rules: rules, person: person, by: call.caller.name)
         }
         guard let receiver = try await receivers().first(where: { $0.target.name == name }) else {
             throw Problem(kind: .conflict, detail: "somebody has removed this receiver just now")
@@ -35,16 +39,18 @@ extension Handlers {
         return Answer(json: json, headers: [.cacheControl: "no-store"])
     }
 
-    func deleteReceiver(_ call: Call) async throws -> Answer {
+    func delete(_ call: Call) async throws -> Answer {
         let name = try call.name()
-        try await setUp { book throws(SetupError) in try await book.removeReceiver(name, by: call.caller.name) }
+        try await handlers.setUp { book throws(SetupError) in try await book.removeReceiver(name, by: call.caller.name)
+        }
         return Answer(.noContent)
     }
 
     /// Answers 200 also if the receiver refuses the message: the body tells.
-    func postReceiverTest(_ call: Call) async throws -> Answer {
-        let name = try call.name()
-        let test = try await setUp { book throws(SetupError) in try await book.testReceiver(name) }
+    func test(_ call: Call) async throws -> Answer { try await test(receiver: call.name()) }
+
+    func test(receiver name: String) async throws -> Answer {
+        let test = try await handlers.setUp { book throws(SetupError) in try await book.testReceiver(name) }
         var json = JSONWriter()
         json.object { json in
             json.key("ok")
@@ -60,24 +66,26 @@ extension Handlers {
 
     /// The receivers in use, and those of the set-up that do not work on this node.
     private func receivers() async throws(Problem) -> [ReceiverStatus] {
-        let troubles = settings.setup?.receiverTroubles ?? [:]
+        let troubles = handlers.settings.setup?.receiverTroubles ?? [:]
         let troubled = troubles.sorted(by: <).map { name, reason in
             ReceiverStatus(
                 AlertTarget(id: "", label: "", name: name, form: "unknown"), queue: .init(trouble: reason), rules: [])
         }
         do {
-            return try await node.deliveries.receivers().filter { troubles[$0.target.name] == nil || isFixed($0) }
+            return try await handlers.node.deliveries.receivers().filter {
+                troubles[$0.target.name] == nil || isFixed($0)
+            }
                 + troubled
-        } catch { throw problem(of: error) }
+        } catch { throw handlers.problem(of: error) }
     }
 
     private func isFixed(_ receiver: ReceiverStatus) -> Bool {
-        !receiver.target.id.isEmpty && settings.setup?.receivers.isFixed(receiver.target.name) != false
+        !receiver.target.id.isEmpty && handlers.settings.setup?.receivers.isFixed(receiver.target.name) != false
     }
 
     private func write(_ receiver: ReceiverStatus, _ portable: PortableRules? = nil, to json: inout JSONWriter) {
         let name = receiver.target.name
-        let stored = isFixed(receiver) ? nil : settings.setup?.setup.receivers.first { $0.name == name }
+        let stored = isFixed(receiver) ? nil : handlers.settings.setup?.setup.receivers.first { $0.name == name }
         json.object { json in
             json.member("name", name)
             json.member("form", receiver.target.form)
@@ -89,8 +97,9 @@ extension Handlers {
             json.member("rules", receiver.rules)
             json.member("source", stored == nil ? "settings" : "store")
             json.key("fallback")
-            json.value(plant.plant.fallback == name)
-            guard !(node is PlaceView) else { return }
+            json.value(handlers.plant.plant.fallback == name)
+            json.member("person", stored?.person)
+            guard !(handlers.node is PlaceView) else { return }
             if !receiver.doubts.isEmpty { json.member("warnings", receiver.doubts) }
             if let via = receiver.via { json.member("via", via) }
             guard let stored else { return }
