@@ -2,9 +2,19 @@ package import Telemetry
 
 /// The whole days in an iCalendar file (RFC 5545).
 package struct HolidayFile {
-    package private(set) var holidays: [PlaceCalendar.Holiday] = []
+    /// One occurrence of an event.
+    private struct Occurrence: Hashable {
+        let uid: String?
+        let start: Instant?
+    }
+
+    private var found: [(occurrence: Occurrence, holiday: PlaceCalendar.Holiday)] = []
+    /// The occurrences that a further event cancels or moves.
+    private var replaced: Set<Occurrence> = []
     /// The names of the events that are no whole days, or repeat in another way than on the same date each year.
     package private(set) var skipped: [String] = []
+
+    package var holidays: [PlaceCalendar.Holiday] { found.filter { !replaced.contains($0.occurrence) }.map(\.holiday) }
 
     /// A yearly event is listed for so many years from now on.
     private static let yearsAhead = 10
@@ -18,7 +28,7 @@ package struct HolidayFile {
             return nil
         }
         var (open, fields) = ([String](), [String: String]())
-        for line in lines where holidays.count <= PlaceCalendar.holidaysMax {
+        for line in lines where found.count - replaced.count <= PlaceCalendar.holidaysMax {
             var isQuoted = false
             let colon = line.firstIndex {
                 if $0 == "\"" { isQuoted.toggle() }
@@ -56,6 +66,9 @@ package struct HolidayFile {
     }
 
     private mutating func add(_ event: [String: String], at now: Instant) {
+        if let former = event["RECURRENCE-ID"] {
+            replaced.insert(Occurrence(uid: event["UID"], start: Self.day(former)))
+        }
         guard event["STATUS"]?.uppercased() != "CANCELLED" else { return }
         let name = Self.unescaped(event["SUMMARY"] ?? "")
         let start = event["DTSTART"] ?? ""
@@ -69,9 +82,10 @@ package struct HolidayFile {
             }
             return
         }
-        holidays += years.clamped(to: thisYear - 2 ..< .max).compactMap { Self.day("\($0)" + start.dropFirst(4)) }
+        found += years.clamped(to: thisYear - 2 ..< .max).compactMap { Self.day("\($0)" + start.dropFirst(4)) }
             .compactMap { PlaceCalendar.Holiday(from: $0, count: count, name: name) }
             .filter { now.microseconds(since: $0.days.upperBound) < 365 * CalendarUnit.day.length }
+            .map { (Occurrence(uid: event["UID"], start: $0.days.lowerBound), $0) }
     }
 
     /// Parses `20271225`, or local midnight as Outlook writes it. Midnight in UTC is not one in the plant.
@@ -81,11 +95,12 @@ package struct HolidayFile {
             rfc3339: "\(text.prefix(4))-\(text.dropFirst(4).prefix(2))-\(text.dropFirst(6).prefix(2))T00:00:00Z")
     }
 
-    /// The end is the day after the last. Some publishers repeat the start instead.
+    /// The end is the day after the last. Some publishers repeat the start's date instead.
     private static func daysCount(of event: [String: String], from first: Instant) -> Int64? {
         if let end = event["DTEND"] {
             return day(end).flatMap {
-                $0 < first ? nil : max(1, $0.microseconds(since: first) / CalendarUnit.day.length)
+                $0 < first || ($0 == first && end.count > 8)
+                    ? nil : max(1, $0.microseconds(since: first) / CalendarUnit.day.length)
             }
         }
         guard let length = event["DURATION"] else { return event["DTSTART"]?.count == 8 ? 1 : nil }
