@@ -43,16 +43,11 @@ struct DerivedReplay {
                 slot: slot, series: place, time: point.time, value: point.value, receivedAt: point.time,
                 position: .start)
         }
-        rows = Derivation.rows(of: series, by: formula, in: call, names).filter { time in
-            !silences.contains { silence in
-                silence.noticed <= time && time < silence.end ?? .distantFuture
-                    && zip(formula.operands, columns).contains { operand, column in
-                        let next = column.partitionPoint { $0.time <= silence.start }
-                        return operand.device == silence.series.device
-                            && column[next...].first?.time ?? .distantFuture > time
-                    }
-            }
-        }
+        let (found, joint) = (
+            Derivation.rows(of: series, by: formula, in: call, names),
+            JointRows(operands: formula.operands, columns: columns, silences: silences)
+        )
+        rows = formula.formula.isJoint ? found.filter(joint.isRow) : found
         (self.series, times, width) = (series, Set(call.times).sorted(), columns.count)
         var held = columns.map { _ in [HistoryPoint]() }
         for (place, column) in columns.enumerated() {

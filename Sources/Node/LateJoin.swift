@@ -36,9 +36,14 @@ struct LateJoin: Sendable {
     static let replaced = "was derived anew in this span, because an operand's change came late"
 
     func run(_ book: LateBook, for scoring: Scoring) async {
+        var fitted = names()
         while (try? await Task.sleep(for: Self.period)) != nil {
             guard let seams = await scoring.whenLocal({ $0.deriving.queue.takeSeams() }) else { return }
             if !names().formulas.isEmpty { await book.readStore() }
+            let refitted = JointRows.refitted(
+                since: exchange(&fitted, with: names()), in: fitted, at: deriver.receipt())
+            let own = await scoring.whenLocal { Deriving.own(refitted, on: $0) }
+            await book.add(LateRows(outdated: own ?? [:]))
             let undone = await derive(book.take(), seams)
             // A stop may have kept rows out of the log.
             if !Task.isCancelled { await book.finish(leaving: undone) }
@@ -158,7 +163,8 @@ struct LateJoin: Sendable {
         var (found, count, failed) = ([Found](), 0, Set<Series>())
         for (series, span) in spans {
             // The owner of each operand of a joint formula brings its rows, so none waits for the others.
-            var isWhole = cause == .outdated || cause == .seam || names().formula(of: series)?.formula.isJoint == true
+            let isJoint = names().formula(of: series)?.formula.isJoint == true
+            var isWhole = cause == .outdated || cause == .seam || isJoint
             if !isWhole {
                 isWhole =
                     await deriver.retrying {
@@ -167,7 +173,7 @@ struct LateJoin: Sendable {
             }
             let isLive = cause == .live || cause == .outdated
             let end = await deriver.retrying { try await reach(of: span, in: series, isLive: isLive) }
-            var (from, replaces) = (span.lowerBound, cause == .outdated)
+            var (from, replaces) = (span.lowerBound, cause == .outdated || isJoint)
             while let end, from <= end,
                 case (var step, let isSameFormula)? = await deriver.retrying({ try await check(series, in: from...end) }
                 )

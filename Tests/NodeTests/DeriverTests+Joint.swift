@@ -51,6 +51,26 @@ extension DeriverTests {
         #expect(bench.logged == Self.readings("sum", 1...20) { $0 <= 10 ? 2 : 6 } && bench.reasons == [])
     }
 
+    @Test func aBacklogReplacesAlsoTheFirstResults() async throws {
+        let names = try Self.joint()
+        let bench = Bench {
+            $0.stored = Self.readings("a", 1...9) + Self.ofPump(1...9, value: 5) + Self.readings("sum", 1...9)
+        }
+        await bench.join { names }.derive(Self.live(1...9), [:])
+        #expect(bench.sums == Self.readings("sum", 1...9) { _ in 6 })
+    }
+
+    /// Both values swing, so their sum is always 200. The pump's come a microsecond later.
+    @Test func afterAGapNoNewValueIsPairedWithAnOldOne() async throws {
+        let (names, seconds) = (try Self.joint(), Array(stride(from: Int64(2), through: 120, by: 2)))
+        let pump = seconds.filter { !(60..<70).contains($0) }.map {
+            Reading(series: Self.lent, time: Self.time($0).advanced(byMicroseconds: 1), value: $0 % 4 == 0 ? 0 : 200)
+        }
+        let bench = Bench { $0.stored = Self.readings("a", seconds) { $0 % 4 == 0 ? 200 : 0 } + pump }
+        await bench.join { names }.derive(Self.live(70...121), [:])
+        #expect(bench.logged.map(\.value) == Array(repeating: 200, count: 26))
+    }
+
     @Test func aSetPointHoldsUntilItsDeviceIsSilent() async throws {
         let names = try Self.joint(NameEntry(Self.lent.device, .holdsFor(Self.lent.metric), "change"))
         let other = Series(device: Self.lent.device, metric: Metric(unchecked: "flow"))

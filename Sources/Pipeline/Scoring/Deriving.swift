@@ -63,6 +63,11 @@ package struct Deriving: Sendable {
         if owner.deriving.queue.lateRound(of: operand.device) != nil { owner.deriving.lateOrders.continuation.yield() }
     }
 
+    /// The spans of the series that this node owns.
+    package static func own(_ spans: LateRows.Spans, on owner: isolated Scoring) -> LateRows.Spans {
+        spans.filter { owner.slot(of: $0.key.device).holder == .me }
+    }
+
     static func retract(_ retraction: Retraction, on owner: isolated Scoring) async -> Bool {
         let slot = Int(Slot(of: retraction.series.device).number)
         guard retraction.apply(to: &owner.slots[slot], &owner.models) else { return false }

@@ -59,6 +59,16 @@ extension Serial {
             try send("spare", "power", 3_000, step: 3)
             try send("heater", "heat", 9, step: 3)
             try expect([4, 1, 3])
+
+            try send("third", "power", 1_000, step: 3)
+            _ = try flock.settledLedgers()
+            for line in lines {
+                try client.must("PATCH", "/devices/third\(line)/metrics/power", #"{"unit":"W"}"#)
+                try client.must("POST", "/devices/spare\(line)/replace", #"{"by":"third\#(line)","at":\#(start + 28)}"#)
+            }
+            try send("third", "power", 1_000, step: 4)
+            try send("heater", "heat", 5, step: 4)
+            try expect([4, 1, 9, 5])
         }
     }
 }
