@@ -70,7 +70,7 @@ extension Setup {
         throw .conflict("you are the only administrator: make somebody else one first")
     }
 
-    package func index(ofPerson name: String) -> Int? {
+    func index(ofPerson name: String) -> Int? {
         let name = SetupKind.folded(name)
         return people.firstIndex { SetupKind.folded($0.name) == name }
     }

@@ -53,7 +53,7 @@ extension SetupBook {
             let former = setup.people[index].places
             try setup.people[index].set(role, places: places)
             for phone in setup.phones(of: name) where setup.people[index].places != former {
-                setup.receivers[phone].confine(to: setup.people[index].places)
+                setup.receivers[phone].confine(to: setup.people[index])
             }
             return "made \(setup.people[index].name) \(setup.people[index].rights)"
         }

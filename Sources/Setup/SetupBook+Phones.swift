@@ -51,8 +51,8 @@ extension SetupBook {
         guard let index = setup.receivers.firstIndex(where: { $0.name == name }),
             setup.receivers[index].person != owner?.name
         else { return nil }
-        setup.receivers[index].person = owner?.name
-        if let places = owner?.places { setup.receivers[index].confine(to: places) }
+        let former = exchange(&setup.receivers[index].person, with: owner?.name)
+        if let owner, owner.places != nil || former != nil { setup.receivers[index].confine(to: owner) }
         return "gave the receiver \(name) to \(owner?.name ?? "nobody")"
     }
 }
@@ -65,10 +65,15 @@ extension Setup {
     }
 }
 
+extension Person {
+    fileprivate static let placeRuleStart = "only place "
+
+    /// The rule that each of the person's phones has; nil if they may see all places.
+    var placeRule: String? { places.map { Self.placeRuleStart + $0.joined(separator: "|") } }
+}
+
 extension Setup.Receiver {
-    /// - Parameter places: Nil for all.
-    mutating func confine(to places: [String]?) {
-        let start = "only place "
-        rules = rules.filter { !$0.hasPrefix(start) } + (places.map { [start + $0.joined(separator: "|")] } ?? [])
+    mutating func confine(to person: Person) {
+        rules = rules.filter { !$0.hasPrefix(Person.placeRuleStart) } + [person.placeRule].compactMap(\.self)
     }
 }

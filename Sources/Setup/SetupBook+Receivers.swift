@@ -46,13 +46,16 @@ extension SetupBook {
         guard index != nil || setup.receivers.count < Setup.receiversMax else {
             throw .conflict("there are \(Setup.receiversMax) receivers: remove some")
         }
-        let entry = ReceiverEntry(
-            name: name, address: address, rules: rules ?? index.map { setup.receivers[$0].rules } ?? [])
+        let old = index.map { setup.receivers[$0] }
+        var rules = rules ?? old?.rules ?? []
+        let owner = old?.person.flatMap(setup.index(ofPerson:)).map { setup.people[$0] }
+        if let own = owner?.placeRule, !rules.contains(own) { rules.append(own) }
+        let entry = ReceiverEntry(name: name, address: address, rules: rules)
         guard !known.contains(entry) else { return nil }
         try receivers.check(entry, beside: known.filter { $0.name != name })
         let new = Setup.Receiver(
             name: name, address: try seal(address, of: name), rules: entry.rules,
-            person: index.flatMap { setup.receivers[$0].person })
+            person: old?.person)
         if let index { setup.receivers[index] = new } else { setup.receivers.append(new) }
         return "\(index == nil ? "added" : "changed") the receiver \(name)"
     }

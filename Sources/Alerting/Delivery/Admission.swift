@@ -80,18 +80,20 @@ final class Admission {
         return time.microseconds(since: message.created) >= settings.limits.receiverPatience
     }
 
-    /// How the rotas hold the alarm back from a receiver whose rules admit it. They pass over those who would not get it,
+    /// How the rotas hold the alarm back from a receiver whose rules admit it. They pass over those who would not get it at once,
     /// and hold nobody back if none is left.
     func duty(of target: AlertTarget, at time: Instant? = nil) -> AlertRule? {
         guard !settings.audience.duties.isEmpty else { return nil }
         var (time, found) = (time ?? self.time, [(rota: Rota, wait: Int64?)]())
         for device in devices where takes(target, device, at: time) {
             let duties = settings.audience.duties.of(target.name, in: device.flatMap { names.places[$0] })
+                .filter { $0.binds(target.name, at: time) }
             guard !duties.isEmpty else { return nil }
             for duty in duties {
                 let line = duty.line(at: time, on: settings.clock).filter { phones in
                     targets.contains {
-                        phones.contains($0.name) && takes($0, device, at: time) && ($0 == target || !isFailing($0))
+                        phones.contains($0.name) && takes($0, device, at: time)
+                            && ($0 == target || isPrompt($0, at: time))
                     }
                 }
                 let rank = line.firstIndex { $0.contains(target.name) }
@@ -100,6 +102,10 @@ final class Admission {
             }
         }
         return found.min { $0.wait ?? .max < $1.wait ?? .max }.map { AlertRule(of: $0.rota, wait: $0.wait) }
+    }
+
+    private func isPrompt(_ target: AlertTarget, at time: Instant) -> Bool {
+        !isFailing(target) && !rulesInForce(for: target, at: time).contains(where: \.isWait)
     }
 
     private func takes(_ target: AlertTarget, _ device: DeviceID?, at time: Instant) -> Bool {

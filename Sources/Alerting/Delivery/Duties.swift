@@ -12,6 +12,13 @@ package struct Duties: Hashable, Sendable {
 
         func has(_ receiver: String) -> Bool { phones.values.contains { $0.contains(receiver) } }
 
+        /// Who only stands in is not held back before or after that swap.
+        func binds(_ receiver: String, at time: Instant) -> Bool {
+            rota.turns.contains { turn in
+                turn.span?.contains(time) != false && turn.who.contains { phones[$0]?.contains(receiver) == true }
+            }
+        }
+
         /// The receivers of the one on duty, and of each who comes next.
         func line(at time: Instant, on clock: LocalClock) -> [Set<String>] {
             rota.who(at: time, calendars, on: clock).compactMap { phones[$0] }

@@ -10,15 +10,17 @@ import Telemetry
 struct PlaceRoutes {
     let handlers: Handlers
 
+    private var fixed: [String] { handlers.settings.setup?.receivers.fixedEntries.map(\.name) ?? [] }
+
     func list(_: Call) async throws -> Answer {
         let plant = try await handlers.asking { () async throws(StoreError) in try await handlers.plant.freshPlant() }
         let tree = PlaceTree(plant)
         let formers = Dictionary(grouping: tree.forwards) { Place($0.value) }
-        let rotas = plant.rotas
+        let (rotas, staff) = (plant.rotas, Staff(plant, beside: fixed))
         var json = JSONWriter()
         json.array(tree.all.filter { isVisible($0.path) }) { json, place in
             json.object { json in
-                write(place, in: tree, plant, rotas[place.place], to: &json)
+                write(place, in: tree, plant, rotas[place.place].map { ($0, staff) }, to: &json)
                 json.member("former_paths", (formers[place.place] ?? []).map(\.key.text).sorted())
             }
         }
@@ -36,7 +38,6 @@ struct PlaceRoutes {
             (body, calendar) = (object, try CalendarPatch(object))
         }
         let rota = try RotaPatch(body)
-        let fixed = handlers.settings.setup?.receivers.fixedEntries.map(\.name) ?? []
         var (path, warnings) = ("", [String]())
         let draft = try await handlers.plant.change(by: call.caller.name) { draft in
             let tree = PlaceTree(draft.plant)
@@ -46,12 +47,14 @@ struct PlaceRoutes {
             guard isVisible(path) else { throw Problem.otherPlaces }
             try draft.move(place: id, to: path)
             try calendar.apply(to: path, in: &draft)
-            warnings = try rota.apply(to: path, in: &draft, beside: fixed)
+            warnings = try rota.apply(to: path, in: &draft, beside: fixed, isConfined: handlers.node is PlaceView)
         }
         let tree = PlaceTree(draft.plant)
         return handlers.secret { json in
             if let place = tree[Place(path)] {
-                write(place, in: tree, draft.plant, draft.plant.rotas[place.place], to: &json)
+                write(
+                    place, in: tree, draft.plant,
+                    draft.plant.rotas[place.place].map { ($0, Staff(draft.plant, beside: fixed)) }, to: &json)
             }
             if !warnings.isEmpty { json.member("warnings", warnings) }
             if let skipped = calendar.skipped { json.member("skipped", skipped) }
@@ -96,7 +99,8 @@ struct PlaceRoutes {
     private func isVisible(_ path: String) -> Bool { (handlers.node as? PlaceView)?.has(Place(path)) ?? true }
 
     private func write(
-        _ place: PlaceTree.Entry, in tree: PlaceTree, _ plant: PlantState, _ rota: Rota?, to json: inout JSONWriter
+        _ place: PlaceTree.Entry, in tree: PlaceTree, _ plant: PlantState, _ duty: (Rota, Staff)?,
+        to json: inout JSONWriter
     ) {
         let parent = tree[place.place.parent].flatMap { isVisible($0.path) ? $0.id : nil }
         json.member("id", place.id)
@@ -106,10 +110,10 @@ struct PlaceRoutes {
         json.value(parent)
         json.key("devices")
         json.value(place.devicesCount)
-        if let rota {
+        if let (rota, staff) = duty {
             let (now, clock) = (handlers.node.receiptTime(), handlers.node.archive.localClock)
             let who = rota.who(at: now, plant.limitIndex.calendars.around(place.place), on: clock)
-            rota.writeMembers(onDuty: who, to: &json)
+            rota.writeMembers(onDuty: who.filter { staff.hears($0, in: place.place) }, to: &json)
         }
         guard let calendar = plant.limitIndex.calendars[place.place] else { return }
         json.member("open", calendar.open?.text)

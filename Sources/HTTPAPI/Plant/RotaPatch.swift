@@ -1,7 +1,6 @@
 import HTTPServer
 import Plant
 import Ports
-import Setup
 import Telemetry
 
 /// What `PATCH /places/{id}` says of a place's rota.
@@ -41,18 +40,29 @@ struct RotaPatch {
     }
 
     /// Refuses a misspelt name. One that the rota has already may have left since.
-    /// - Parameter fixed: The receivers of the node's settings.
-    /// - Returns: A warning for each name that reaches no phone.
-    func apply(to path: String, in draft: inout PlantDraft, beside fixed: [String]) throws -> [String] {
+    /// - Parameters:
+    ///   - fixed: The receivers of the node's settings.
+    ///   - isConfined: Whether the author has only some places. A rota holds alarms back, so they add only its own people.
+    /// - Returns: A warning for each name that the place's alarms do not reach.
+    func apply(to path: String, in draft: inout PlantDraft, beside fixed: [String], isConfined: Bool) throws -> [String]
+    {
         guard turns != nil || wait != nil else { return [] }
-        let (setup, former) = (Setup(draft.plant), draft.plant.rotas[Place(path)]?.turns.flatMap(\.who) ?? [])
-        let receivers = Set(fixed + setup.receivers.map(\.name))
-        let idle = Set(turns?.flatMap(\.who) ?? []).filter { !receivers.contains($0) && setup.phones(of: $0).isEmpty }
-        if let odd = idle.sorted().first(where: { setup.index(ofPerson: $0) == nil && !former.contains($0) }) {
-            throw JSONObject.bad("who", "must name people or receivers, and \(odd.prefix(64)) is neither")
+        let (staff, former) = (Staff(draft.plant, beside: fixed), draft.plant.rotas[Place(path)]?.turns.flatMap(\.who))
+        let names = Set(turns?.flatMap(\.who) ?? []).sorted()
+        for name in names where former?.contains(name) != true {
+            if isConfined, !staff.isLocal(name, to: Place(path)) {
+                throw JSONObject.bad(
+                    "who",
+                    "must name people of this place; an administrator can add \(name.prefix(64)), if that is a name")
+            }
+            guard staff.has(name) else {
+                throw JSONObject.bad("who", "must name people or receivers, and \(name.prefix(64)) is neither")
+            }
         }
         try draft.setRota(of: path, turns: turns, wait: wait)
-        return idle.sorted().map { "\($0) has no phone, so their turns pass to the next" }
+        return names.filter { !staff.hears($0, in: Place(path)) }.map {
+            "\($0) has no phone for this place, so their turns pass to the next"
+        }
     }
 }
 

@@ -12,7 +12,15 @@ struct ReceiverRoutes {
     let handlers: Handlers
 
     func list(_ call: Call) async throws -> Answer {
-        let receivers = try await receivers()
+        var receivers = try await receivers()
+        if case let places = call.caller.places, !places.isEmpty {
+            let staff = Staff(handlers.plant.plant)
+            let foreign = (handlers.settings.setup?.setup.receivers ?? []).filter { one in
+                one.person.map { person in !places.contains { staff.hears(person, in: $0) } } ?? false
+            }
+            let hidden = Set(foreign.map(\.name))
+            receivers.removeAll { hidden.contains($0.target.name) }
+        }
         var json = JSONWriter()
         let portable = try call.query().flag("portable") ? PortableRules(handlers.plant.plant) : nil
         json.array(receivers) { write($1, portable, to: &$0) }

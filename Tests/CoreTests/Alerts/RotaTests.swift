@@ -45,6 +45,7 @@ import Testing
         ([turn("anna", hours: "sun"), turn("carl", minutes: 5..<60), others], "anna"),
         ([turn("anna", hours: "open"), turn("ben", hours: "closed"), others], "ben"),
         ([turn("anna"), turn("ben", hours: "mon")], "anna cell"), ([others], "anna ben cell"),
+        ([turn("anna"), turn("ben", minutes: -60..<0), turn("carl", hours: "mon")], "anna ben"),
         ([turn("gone", "ben"), others], "ben"), ([turn("gone"), others], "anna ben cell"),
     ])
     func theOneOnDutyIsTold(turns: [Rota.Turn], who: String) throws {
@@ -52,7 +53,10 @@ import Testing
         #expect(Self.told(&bench) == who)
     }
 
-    @Test(arguments: [("anna: only low", "ben"), ("anna: only place Yard", "ben"), ("ben: nothing", "anna")])
+    @Test(arguments: [
+        ("anna: only low", "ben"), ("anna: only place Yard", "ben"), ("ben: nothing", "anna"),
+        ("anna: unseen for 2h", "ben"),
+    ])
     func aRotaPassesOverThoseWhoseRulesRefuse(rule: String, who: String) throws {
         var bench = try Self.broken([Self.turn("anna", "ben"), Self.others], rules: [rule])
         #expect(Self.told(&bench) == who)

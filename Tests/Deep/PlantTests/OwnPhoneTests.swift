@@ -48,6 +48,10 @@ extension Serial {
             let rota = #"{"rota":[{"who":["Carl"]},\#(swap)],"next_after":"5s"}"#
             #expect(try dora.client.ask("PATCH", north, rota).status == 404)
             #expect(try carl.client.ask("PATCH", north, #"{"rota":[{"who":["Bne"]}]}"#).status == 400)
+            #expect(try carl.client.ask("PATCH", north, #"{"rota":[{"who":["office"]}]}"#).status == 400)
+            #expect(try !carl.client.ask("GET", "/receivers").text.lowercased().contains("dora"))
+            let edited = try root.must("PUT", "/receivers/phone-dora", #"{"rules":["only high"]}"#)
+            #expect(edited["own_rules"] as? [String] == ["only high", "only place South"])
             #expect(try carl.client.must("PATCH", north, rota)["on_duty"] as? [String] == ["Ben", "anna ö"])
             try root.must("PATCH", north, #"{"name":"Nord"}"#)
 
