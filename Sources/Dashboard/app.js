@@ -21,7 +21,7 @@ import { Freshness } from "./parts/freshness.js";
 import { manualOf } from "./parts/manual.js";
 import { offerSignOut } from "./parts/sign-out.js";
 import { currentTheme, nextTheme, onThemeChange } from "./parts/theme.js";
-import { headOf, loadOtherPages, pageNamed } from "./pages/routes.js";
+import { headOf, loadOtherPages, pageNamed, presentAddress } from "./pages/routes.js";
 import { LANGUAGES, chooseLanguage, language, t, translate } from "./words/language.js";
 
 /** Render interval. The stream sends at most four updates a second for each series. */
@@ -118,6 +118,8 @@ function decoded(text) {
 
 async function go() {
   const visit = ++visits;
+  const address = presentAddress(location.hash);
+  if (address !== location.hash) window.history.replaceState(null, "", address);
   const [path, query = ""] = location.hash.replace(/^#\/?/, "").split("?");
   const [asked, ...rest] = path.split("/");
   page?.dispose();
@@ -144,9 +146,11 @@ find(document, ".skip").addEventListener("click", (event) => {
   byId("page").focus();
 });
 addEventListener("hashchange", async () => {
+  // The arrow keys choose in a closed list, so the list of places must keep the focus from one place to the next.
+  const wasChoosing = document.activeElement?.id === "place";
   await go();
   scrollTo(0, 0);
-  byId("page").focus({ preventScroll: true });
+  ((wasChoosing && document.getElementById("place")) || byId("page")).focus({ preventScroll: true });
 });
 
 // Rendering

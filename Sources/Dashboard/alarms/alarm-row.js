@@ -161,7 +161,7 @@ export class AlarmRow {
     part.device.href = linkOf(alarm);
     part.limit.href = `${linkOf(alarm)}&edit=limit`;
     this.#showTime(isOver);
-    this.#delivery.show(alarm.deliveries ?? [], isStill);
+    this.#delivery.show(alarm.deliveries, isStill);
     // The delivery line tells of a mute, and says more.
     const record = recordOf({ ...alarm, muted: alarm.muted && !alarm.deliveries?.some(({ state }) => state === "muted") });
     if (record.map((one) => one.textContent).join("") !== part.record.textContent) part.record.replaceChildren(...record);

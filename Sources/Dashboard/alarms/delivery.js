@@ -1,8 +1,18 @@
-// The line of an alarm that says which receivers were told, and why the others were not.
+// The line of an alarm that says who was told, or that nobody was, and why the others were not.
 
+import { reach } from "../live/reach.js";
+import { hasSomePlaces } from "../live/session.js";
+import { renew } from "../parts/arrange.js";
 import { element } from "../parts/dom.js";
-import { isolated, when } from "../parts/format.js";
+import { counted, isolated, when } from "../parts/format.js";
 import { t } from "../words/language.js";
+
+/** The order of the line. */
+const STATES = ["sent", "failing", "waiting", "muted", "held"];
+/** Of the receivers whose turn is still to come, the line names this many. */
+const NEXT_MAX = 2;
+/** The holds under which another alarm speaks for this one (Hold.swift). */
+const TOLD_OTHERWISE = /^because (its cause is told|the alarm of)/;
 
 /** @param {Delivery} delivery */
 function wordsOf({ receiver, state, at, detail: given = "" }) {
@@ -20,22 +30,59 @@ function wordsOf({ receiver, state, at, detail: given = "" }) {
   }
 }
 
+/**
+ * A receiver that waits, fails or is muted may have got an earlier message, so only holds prove that nobody was told.
+ * @param {Delivery[]} deliveries
+ */
+function verdictOn(deliveries) {
+  if (deliveries.length === 0) return reach.receivers?.length === 0 ? t("Nobody was told") : "";
+  const states = new Set(deliveries.map(({ state }) => state));
+  if (states.has("sent") || deliveries.some(({ detail = "" }) => TOLD_OTHERWISE.test(detail))) return "";
+  return states.has("failing") ? t("Nobody has got the latest message") : states.size === 1 && states.has("held") ? t("Nobody was told") : "";
+}
+
+/**
+ * Splits the receivers into those that the line names, and those whose rules are meant for other alarms.
+ * @param {Delivery[]} deliveries
+ */
+function split(deliveries) {
+  const held = deliveries.filter(({ state }) => state === "held");
+  const next = held.filter(({ at }) => at).sort((one, other) => Date.parse(one.at ?? "") - Date.parse(other.at ?? "")).slice(0, NEXT_MAX);
+  // A reason that is no rule holds for all receivers alike, so it is said once.
+  const reasons = new Set(held.map(({ detail = "" }) => detail).filter((detail) => detail && !detail.startsWith("by the rule")));
+  const alike = [...reasons].map((detail) => held.filter((one) => one.detail === detail));
+  const rest = held.filter((one) => !next.includes(one) && !reasons.has(one.detail));
+  const folded = deliveries.length > 1 ? rest : [];
+  const joined = alike.map((some) => (some.length > 1 ? { ...some[0], receiver: counted(some.length, "receiver") } : some[0]));
+  const named = [...deliveries.filter(({ state }) => state !== "held"), ...next, ...joined, ...(deliveries.length > 1 ? [] : rest)];
+  return { named: named.sort((one, other) => STATES.indexOf(one.state) - STATES.indexOf(other.state)), folded };
+}
+
 export class DeliveryLine {
-  element = element("p.alarm-delivery");
-  #shown = "[]";
+  element = element("div.alarm-delivery");
+  #title = element("summary");
+  #rules = element("ul");
+  #fold = element("details.held-back", { on: { toggle: () => (this.element.style.height = "") } }, this.#title, this.#rules);
+  #shown = "";
   #hasAppeared = false;
 
-  /** @param {Delivery[]} deliveries @param {boolean} isStill whether the line must keep its height */
+  /** @param {Delivery[] | undefined} deliveries @param {boolean} isStill whether the line must keep its height */
   show(deliveries, isStill) {
+    const { named, folded } = split(deliveries ?? []);
+    const verdict = deliveries ? verdictOn(deliveries) : "";
     // A mute reads the same for every receiver, so it is said once.
-    const parts = [...new Map(deliveries.map((delivery) => [wordsOf(delivery), delivery.state]))];
-    const shown = JSON.stringify(parts);
+    const parts = [...(verdict ? [[verdict, "nobody"]] : []), ...new Map(named.map((delivery) => [wordsOf(delivery), delivery.state]))];
+    // A person of some places gets no rules from the node, and has no use for the receivers of other places.
+    const rules = hasSomePlaces() ? [] : folded.map(wordsOf);
+    const shown = JSON.stringify([parts, rules]);
     const { style } = this.element;
     if (!isStill) style.height = "";
     else if (shown !== this.#shown && this.#hasAppeared) style.height ||= `${this.element.getBoundingClientRect().height}px`;
     this.#hasAppeared = true;
     if (shown === this.#shown) return;
     this.#shown = shown;
-    this.element.replaceChildren(...parts.map(([text, state]) => element("span", { text, data: { delivery: state } })));
+    this.#title.textContent = t`not for ${counted(rules.length, "receiver")}`;
+    this.#rules.replaceChildren(...rules.map((text) => element("li", { text })));
+    renew(this.element, [...parts.map(([text, state]) => element("span", { text, data: { delivery: state } })), ...(rules.length > 0 ? [this.#fold] : [])]);
   }
 }

@@ -5,6 +5,7 @@ import { heldFor, limitRule, scopeText } from "../device/limits.js";
 import { limitsOf } from "../device/requests.js";
 import { names } from "../live/names.js";
 import { count, exact, isolated, when } from "../parts/format.js";
+import { holidayOf, holidayText, yearly } from "../places/holidays.js";
 import { t } from "../words/language.js";
 import { fittingText, heirIn } from "./fittings.js";
 
@@ -78,8 +79,21 @@ function settingText({ kind, subject, type, old, new: now }) {
   return changed.map((name) => difference(`${title} · ${FIELDS[name]}`, valueText(name, old[name]?.join(", ")), valueText(name, now[name]?.join(", ")))).join("\n") || t`${title} was changed.`;
 }
 
+/** @param {PlantEdit<Record<string, string[] | undefined>>} edit */
+function calendarText({ old, new: now }) {
+  const place = isolated((now ?? old)?.place?.[0] ?? "");
+  const [was, is] = [old, now].map((calendar) => hoursText(calendar?.open?.[0] ?? ""));
+  /** @param {string[]} some @param {string[]} others */
+  const without = (some = [], others = []) => yearly(some.filter((text) => !others.includes(text)).map(holidayOf)).map(holidayText);
+  return [
+    was === is ? "" : difference(`${place} · ${t("Opening hours")}`, was, is),
+    ...without(now?.holiday, old?.holiday).map((days) => t`${place}: the holiday ${days} was added.`),
+    ...without(old?.holiday, now?.holiday).map((days) => t`${place}: the holiday ${days} was removed.`),
+  ].join("\n");
+}
+
 /** @type {Record<string, (edit: PlantEdit<any>) => string>} */
-const WORDERS = { name: nameText, limit: limitText, fitting: fittingText };
+const WORDERS = { name: nameText, limit: limitText, fitting: fittingText, calendar: calendarText };
 
 /** @param {PlantEdits} change @param {number} linesMax */
 export function changeText({ moved, edits, edits_total: total }, linesMax) {

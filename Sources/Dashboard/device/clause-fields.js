@@ -4,15 +4,15 @@ import { names } from "../live/names.js";
 import { element, find, say } from "../parts/dom.js";
 import { exact, isolated } from "../parts/format.js";
 import { t } from "../words/language.js";
-import { canRest, hoursText, lengthText, writtenHours } from "./clause-words.js";
-import { VERBATIM, field, input, select, suggestions } from "./editor.js";
+import { canRest, lengthText } from "./clause-words.js";
+import { field, input, select } from "./editor.js";
+import { HoursFields } from "./hours-fields.js";
 import { boundIn } from "./limits.js";
 
 const SETTLINGS = ["5m", "10m", "20m", "30m", "1h", "2h"];
 const RESTS = ["30m", "1h", "2h", "4h", "12h", "1d"];
 /** @type {Record<string, number>} */
 const SECONDS = { s: 1, m: 60, h: 3600, d: 86400 };
-const HOURS = ["mon-fri 07:00-18:00", "mon-fri 07:00-18:00, sat 08:00-12:00", "22:00-06:00", "sat-sun"];
 const ADVICE_BYTES_MAX = 500;
 /** A longer list would stall a phone. */
 const DEVICES_MAX = 1000;
@@ -49,12 +49,14 @@ export class ClauseFields {
   #states = element("div.editor-states", { role: "group", "aria-label": t("is in the state") });
   #bounds;
   #rests;
+  #hours;
 
   /** @param {DeviceContext} context @param {string} type the metric that the limit guards @param {ValueLimit} limit */
   constructor(context, type, limit) {
     this.#context = context;
     this.#type = type;
     this.#limit = limit;
+    this.#hours = new HoursFields(context.id, limit.hours ?? "");
     const { device_id: other = "", type: metric = "", after = "", at_most: restMax = "" } = limit.while ?? {};
     const others = [...new Set([other, ...neighbours(context)])].filter(Boolean);
     const part = (this.#part = {
@@ -64,7 +66,6 @@ export class ClauseFields {
       high: input("while-high", "", { size: "6" }),
       after: select("while-after", after, [["", lengthText("0m")], ...lengths(SETTLINGS, after)]),
       restMax: select("while-at-most", restMax, [["", t("automatic")], ...lengths(RESTS, restMax), ["never", t("without an end")]]),
-      hours: input("hours", hoursText(limit.hours ?? ""), { size: "32", placeholder: t("at all hours"), ...VERBATIM }),
       advice: input("advice", limit.advice ?? "", { placeholder: t("Shown with the alarm and in its messages") }),
     });
     this.#bounds = [field("", part.low), field("", part.high)];
@@ -75,7 +76,7 @@ export class ClauseFields {
       { open: canRest(limit) },
       element("summary", { text: t("Only at times, and what to do") }),
       element("div", {}, field(t("Only while…"), part.metric), field(t("Measured by"), part.device), this.#states, ...this.#bounds, ...this.#rests),
-      element("div", {}, field(t("Only in these hours"), part.hours), suggestions(part.hours, HOURS.map(hoursText)), element("p.editor-hint", { text: t`By the plant's clock, such as ${hoursText(HOURS[1])}.` })),
+      this.#hours.element,
       element("div", {}, field(t("What to do"), part.advice)),
     );
     part.device.addEventListener("change", () => this.#showMetrics(part.metric.value));
@@ -85,7 +86,7 @@ export class ClauseFields {
 
   /** Whether the form, as it stands, has times at which the limit does not apply. */
   get canRest() {
-    return Boolean(this.#part.metric.value || this.#part.hours.value.trim());
+    return Boolean(this.#part.metric.value || this.#hours.canRest);
   }
 
   get #device() {
@@ -124,11 +125,9 @@ export class ClauseFields {
 
   /** @param {Fault} fault @returns {Pick<ValueLimit, "hours" | "while" | "advice">} */
   read(fault) {
-    const { hours, advice } = this.#part;
+    const { advice } = this.#part;
     if (new TextEncoder().encode(advice.value.trim()).length > ADVICE_BYTES_MAX) throw fault(advice, t("“What to do” is too long; keep it to a few sentences"));
-    const written = hours.value === hours.defaultValue ? this.#limit.hours : writtenHours(hours.value);
-    if (written === null) throw fault(hours, t`write the hours like ${hoursText(HOURS[1])}`);
-    return { hours: written || undefined, while: this.#circumstance(fault), advice: advice.value.trim() || undefined };
+    return { hours: this.#hours.read(fault), while: this.#circumstance(fault), advice: advice.value.trim() || undefined };
   }
 
   /** @param {Fault} fault @returns {Circumstance | undefined} */

@@ -13,6 +13,11 @@ const HOUR_WORDS = new Map(Object.entries({
 /** Days, a time of day, or both. */
 const SPAN = /^((mon|tue|wed|thu|fri|sat|sun)([-| ]|$))*([\d:]+-[\d:]+|night|day)?$/;
 
+/** Examples to choose from. */
+export const USUAL_HOURS = ["mon-fri 07:00-18:00", "mon-fri 07:00-18:00, sat 08:00-12:00", "22:00-06:00", "sat-sun"];
+/** The hours that follow the calendar of each device's place. */
+export const OPENINGS = new Map([["open", t("while its place is open")], ["closed", t("while its place is closed")]]);
+
 /** @param {string} length such as `10m` */
 export const lengthText = (length) => counted(Number.parseInt(length), TIME_UNITS[length.slice(-1)]);
 
@@ -60,5 +65,5 @@ function circumstanceText({ device_id: other, type, is = [], low, high, after, a
 
 /** @param {ValueLimit} limit @param {string} guarded @returns {string[]} empty for a limit that applies at all times */
 export function timesTexts(limit, guarded) {
-  return [limit.hours ? t`only ${hoursText(limit.hours)}` : "", limit.while ? circumstanceText(limit.while, guarded) : ""].filter(Boolean);
+  return [limit.hours ? t`only ${OPENINGS.get(limit.hours) ?? hoursText(limit.hours)}` : "", limit.while ? circumstanceText(limit.while, guarded) : ""].filter(Boolean);
 }

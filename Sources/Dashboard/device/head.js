@@ -3,9 +3,10 @@
 import { names } from "../live/names.js";
 import { may } from "../live/session.js";
 import { StarterOffers } from "../naming/kinds.js";
-import { deviceAddress } from "../parts/address.js";
+import { deviceAddress, placeAddress } from "../parts/address.js";
 import { element, mark, say } from "../parts/dom.js";
 import { duration, isolated, when } from "../parts/format.js";
+import { more } from "../parts/more.js";
 import { noteForm, workForm } from "../records/forms.js";
 import { t } from "../words/language.js";
 import { Editor, button } from "./editor.js";
@@ -44,7 +45,7 @@ export class DeviceHead {
     const derive = button("derive", t("Derived metric"), () => this.#editor.open(formulaForm(context.id, [...types].sort())));
     const replace = button("replace", t("Replace"), () => this.#editor.open(replaceForm(context.id, context.site, [...types].sort(), this.#planned, askStored)));
     this.#types = types;
-    this.#acts = element("div.device-acts", {}, rename, note, work, derive, replace, relearn, this.#retire, remove);
+    this.#acts = element("div.device-acts", {}, rename, note, this.#retire, ...more("more-device", work, replace, relearn, derive, remove));
     this.element = element("header.device-head", {}, this.#name, this.#state, this.#acts, this.#about, this.#replacement, this.#editor.element, offers.element);
   }
 
@@ -54,7 +55,7 @@ export class DeviceHead {
     say(this.#name, names.device(id));
     this.#acts.hidden = !may("operate");
     this.#about.replaceChildren(
-      ...(place ? [element("a", { href: `#/?${new URLSearchParams({ place })}`, dir: "auto", text: place })] : []),
+      ...(place ? [element("a", { href: placeAddress(place), dir: "auto", text: place })] : []),
       ...(names.kind(id) ? [element("bdi.device-label", { text: names.kind(id), title: t("Kind") })] : []),
       ...(names.device(id) === id ? [] : [element("bdi", { text: id })]),
       ...Object.entries(names.labels(id)).map(([key, value]) => element("span.device-label", {}, element("bdi", { text: key }), ": ", element("bdi", { text: value }))),

@@ -16,6 +16,9 @@ const ESCAPES = /\\([\\*])/g;
 /** @param {string} pattern */
 export const hasWildcard = (pattern) => pattern.replace(ESCAPES, "").includes("*");
 
+/** @param {ValueLimit} limit @returns {string} the one device that it names, or "" for a pattern */
+export const deviceOf = ({ devices }) => (hasWildcard(devices) ? "" : devices.replace(ESCAPES, "$1"));
+
 /** @param {string} name */
 const escaped = (name) => name.replace(/[\\*]/g, "\\$&");
 /**

@@ -108,12 +108,12 @@ export class MetricList {
   }
 
   /**
-   * Opens the form of the limit that a metric has broken.
+   * Opens the form of the limit whose id is `wanted`, or else of the one that a metric has broken.
    * @returns {boolean} whether the page shows such a limit
    */
-  editLimit(type = this.#chosen) {
+  editLimit(type = this.#chosen, wanted = "") {
     const limits = this.#context.limits.of(type);
-    const limit = limits.find(({ id }) => id === this.#alarms.get(type)?.finding?.limit_id) ?? limits[0];
+    const limit = limits.find(({ id }) => id === (wanted || this.#alarms.get(type)?.finding?.limit_id)) ?? (wanted ? undefined : limits[0]);
     const panel = this.#panels.get(type);
     if (limit) panel?.editLimit(limit);
     return Boolean(limit && panel);

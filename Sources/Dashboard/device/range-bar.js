@@ -2,7 +2,7 @@
 
 import { MONTH, TimeRange, presetFor } from "../charts/time-range.js";
 import { setQuery } from "../parts/address.js";
-import { childrenOf, element, say } from "../parts/dom.js";
+import { childrenOf, element, mark, say } from "../parts/dom.js";
 import { duration, fieldTime, moment } from "../parts/format.js";
 import { t } from "../words/language.js";
 import { Editor, button, field, input, mistake } from "./editor.js";
@@ -82,6 +82,7 @@ export class RangeBar {
   #show() {
     const { from, to, following } = this.range;
     for (const preset of childrenOf(this.#presets)) preset.setAttribute("aria-pressed", String(Number(preset.dataset.length) === following));
+    mark(this.element, "preset", this.range.reach.presets.some(([, length]) => length === following));
     say(this.#period, following === null ? `${moment(from)} – ${moment(Math.min(to, this.#feed.now))}` : t("From – to"));
   }
 

@@ -15,6 +15,18 @@ export function conditionOf(device) {
   return { priority, word: device.isSilent ? "silent" : priority === "none" ? "online" : "alarm" };
 }
 
+/** @param {string} sort such as `high:Temperature` @returns {string} the name of its metric, or "" */
+export const sortedMetric = (sort) => /^(?:high|low):(.*)/s.exec(sort)?.[1] ?? "";
+
+/**
+ * The metric that cards and rows show first.
+ * @param {PlantChoice} choice
+ */
+export const chosenMetric = ({ sort, type }) => sortedMetric(sort) || type;
+
+/** @param {string} id @param {string} type @param {string} chosen a metric's type or name */
+export const isChosen = (id, type, chosen) => chosen !== "" && (type === chosen || names.metric(id, type) === chosen);
+
 /**
  * Returns the metrics that fit on a card or row: alarmed ones by priority, then the one chosen in the filter.
  * @param {Device} device
@@ -28,7 +40,7 @@ export function metricsOf(device, max, chosen) {
   const isCrowded = device.metrics.size > max;
   const ranked = [...device.metrics.values()].map((row) => {
     const priority = own.find((alarm) => alarm.type === row.type)?.priority ?? "none";
-    const calmRank = row.type === chosen ? 0 : isCrowded && isUnusual(row) ? 1 : 2;
+    const calmRank = isChosen(device.id, row.type, chosen) ? 0 : isCrowded && isUnusual(row) ? 1 : 2;
     return { row, priority, rank: priority === "none" ? PRIORITIES.length + calmRank : PRIORITIES.indexOf(priority) };
   });
   ranked.sort((one, other) => one.rank - other.rank);

@@ -5,6 +5,7 @@ import { element, find, say } from "../parts/dom.js";
 import { count } from "../parts/format.js";
 import { t } from "../words/language.js";
 import { Card } from "./card.js";
+import { chosenMetric } from "./condition.js";
 import { addressOf, summaryOf } from "./grouping.js";
 
 /** Number of cards shown at first, and added by each click on "Show more". */
@@ -110,7 +111,7 @@ export class DeviceCards {
   /** @param {number} now */
   refresh(now) {
     this.#now = now;
-    for (const card of this.#cards.values()) if (card.show(now, this.#choice.type, this.#selected)) this.#stale.add(card);
+    for (const card of this.#cards.values()) if (card.show(now, chosenMetric(this.#choice), this.#selected)) this.#stale.add(card);
     if (this.#stale.size > 0 && !this.#frame) this.#frame = requestAnimationFrame(() => this.#draw());
   }
 

@@ -7,7 +7,7 @@ import { childrenOf, clone, element, find, firstChild, lastChild, mark, say } fr
 import { count, number, span } from "../parts/format.js";
 import { VirtualList } from "../parts/virtual-list.js";
 import { t } from "../words/language.js";
-import { conditionOf, metricsOf, showPick, stampOf } from "./condition.js";
+import { chosenMetric, conditionOf, metricsOf, showPick, stampOf } from "./condition.js";
 import { addressOf, summaryOf } from "./grouping.js";
 
 const CHIPS_MAX = 3;
@@ -27,7 +27,7 @@ export class DeviceList {
     const head = element("div.rows-head", { role: "row", "aria-rowindex": "1" }, ...heads);
     const table = element("div.table", { role: "table", "aria-label": t("Devices") }, element("div", { role: "rowgroup" }, head), list);
     area.replaceChildren(table);
-    this.#rows = new VirtualList(list, () => new DeviceRow(), (row, item) => ("devices" in item ? row.showPlace(item) : row.show(item, this.#now, choice.type, selected)));
+    this.#rows = new VirtualList(list, () => new DeviceRow(choice.place), (row, item) => ("devices" in item ? row.showPlace(item) : row.show(item, this.#now, chosenMetric(choice), selected)));
   }
 
   /** @param {PlaceGroup[]} groups */
@@ -65,8 +65,12 @@ class DeviceRow {
   #line = new Sparkline();
   #scale = find(this.element, ".scale");
   #more = find(this.element, ".row-more");
+  #place = find(this.element, ".row-place");
+  #around;
 
-  constructor() {
+  /** @param {string} around the place whose page has the list. Its list has no headings, so each row names its part. */
+  constructor(around) {
+    this.#around = around;
     this.#scale.after(this.#line.element);
   }
 
@@ -97,6 +101,7 @@ class DeviceRow {
     mark(this.element, "state", state);
     mark(this.element, "priority", priority);
     say(this.link, names.device(device.id));
+    if (this.#around) say(this.#place, names.place(device.id).split("/").slice(this.#around.split("/").length).join("/"));
     say(this.#state, t(state));
     const shown = metricsOf(device, CHIPS_MAX, chosen);
     this.#showChips(device.id, shown);

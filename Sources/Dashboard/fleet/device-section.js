@@ -1,4 +1,4 @@
-// The devices on the first page: counts that double as filters, then cards or a list.
+// The devices of the plant or of a place: counts that double as filters, then cards or a list.
 
 import { names } from "../live/names.js";
 import { may } from "../live/session.js";
@@ -11,6 +11,7 @@ import { t } from "../words/language.js";
 import { DeviceCards } from "./device-cards.js";
 import { DeviceList } from "./device-list.js";
 import { Grouping } from "./grouping.js";
+import { Sorting } from "./sorting.js";
 
 /** @type {[keyof FleetCounts, string][]} */
 const COUNTS = [["all", "in all"], ["online", "online"], ["anomaly", "unusual"], ["learning", "learning"], ["silent", "silent"]];
@@ -24,12 +25,13 @@ const HELD_MILLISECONDS_MAX = 15000;
 
 export class DeviceSection {
   element;
-  /** @type {FleetCounts | null} Of the whole fleet; null until it has loaded. */
+  /** @type {FleetCounts | null} Of the whole plant or place, whatever the filters; null until it has loaded. */
   counts = null;
   #site;
   #choice;
   #part;
-  #grouping = new Grouping();
+  /** @type {Grouping | Sorting} */
+  #grouping;
   /** @type {DeviceCards | DeviceList | null} */
   #view = null;
   #viewKind = "";
@@ -45,6 +47,8 @@ export class DeviceSection {
   constructor(site, choice, choose) {
     this.#site = site;
     this.#choice = choice;
+    const sorting = choice.place ? new Sorting(choice, choose) : null;
+    this.#grouping = sorting ?? new Grouping();
     const counts = COUNTS.map(([state, word]) =>
       element(
         "button.segment.count",
@@ -62,7 +66,7 @@ export class DeviceSection {
       empty: element("div.empty", { hidden: true }, element("p.empty-title"), element("p.empty-detail")),
     };
     this.#part = part;
-    const head = element("header.tools", {}, element("h2", { text: t("Devices") }), part.counts, part.type, part.layout, part.select);
+    const head = element("header.tools", {}, element("h2", { text: t("Devices") }), part.counts, sorting?.element, part.type, part.layout, part.select);
     this.element = element("section.devices", { "aria-label": t("Devices") }, head, part.fleet, part.empty);
   }
 
@@ -134,8 +138,9 @@ export class DeviceSection {
   #count(found, now) {
     this.#countedAt = now;
     const { fleet } = this.#site;
-    this.counts = fleet.counts();
-    const counts = found.length === fleet.size ? this.counts : fleet.counts(found);
+    const { place } = this.#choice;
+    this.counts = fleet.counts(place ? fleet.select({ state: "all", type: "", words: "", place }, now) : undefined);
+    const counts = found.length === this.counts.all ? this.counts : fleet.counts(found);
     COUNTS.forEach(([state], index) => {
       const button = childrenOf(this.#part.counts)[index];
       say(firstChild(button), count(counts[state]));
@@ -146,7 +151,7 @@ export class DeviceSection {
 
   /** @param {number} size */
   #viewFor(size) {
-    const kind = this.#choice.layout || (size <= (this.#viewKind === "list" ? CARDS_AGAIN : CARDS_MAX) ? "cards" : "list");
+    const kind = this.#choice.layout || (!this.#choice.place && size <= (this.#viewKind === "list" ? CARDS_AGAIN : CARDS_MAX) ? "cards" : "list");
     if (this.#view && kind === this.#viewKind) return this.#view;
     this.#view?.dispose();
     this.#viewKind = kind;

@@ -3,6 +3,7 @@
 import { devicesOf, isActive } from "../alarms/facts.js";
 import { alarms } from "../live/alarms.js";
 import { names } from "../live/names.js";
+import { placeAddress } from "../parts/address.js";
 import { counted } from "../parts/format.js";
 import { t } from "../words/language.js";
 
@@ -51,7 +52,7 @@ export class Grouping {
 export const summaryOf = ({ devices, alarmed }) => counted(devices.length, "device") + (alarmed > 0 ? `, ${counted(alarmed, "with an alarm", "with alarms")}` : "");
 
 /**
- * Links to the first page filtered by the place. Devices without one link to the page that assigns places.
+ * Links to the place's page. Devices without one link to the page that assigns places.
  * @param {PlaceGroup} group
  */
-export const addressOf = ({ place }) => (place ? `#/?${new URLSearchParams({ place })}` : "#/names");
+export const addressOf = ({ place }) => (place ? placeAddress(place) : "#/names");

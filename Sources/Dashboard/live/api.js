@@ -17,12 +17,13 @@ export function request(path, options = {}) {
 }
 
 /** @param {string} path @param {RequestOptions} options */
-async function send(path, { method = "GET", body, csv, file, accept, tag, signal, timeout = TIMEOUT_MILLISECONDS }) {
+async function send(path, { method = "GET", body, csv, calendar, file, accept, tag, signal, timeout = TIMEOUT_MILLISECONDS }) {
   /** @type {Record<string, string>} */
   const headers = {};
   if (accept) headers.Accept = accept;
   if (body !== undefined) headers["Content-Type"] = "application/json";
   if (csv !== undefined) headers["Content-Type"] = "text/csv";
+  if (calendar) headers["Content-Type"] = "text/calendar";
   if (file) headers["Content-Type"] = "application/octet-stream";
   if (tag) headers["If-None-Match"] = tag;
   let response;
@@ -30,7 +31,7 @@ async function send(path, { method = "GET", body, csv, file, accept, tag, signal
     response = await fetch(path, {
       method,
       headers,
-      body: body === undefined ? (csv ?? file) : JSON.stringify(body),
+      body: body === undefined ? (csv ?? calendar ?? file) : JSON.stringify(body),
       cache: "no-store",
       signal: signal ?? /** @type {AbortSignalClass} */ (AbortSignal).timeout(timeout),
     });

@@ -1,7 +1,7 @@
 // The names, places, kinds, labels and units that users gave to devices and metrics, shared by all pages.
 
 import { isStateCode, isolated, withUnit } from "../parts/format.js";
-import { folded, wordsOf } from "../parts/search.js";
+import { folded, numberedIn, wordsOf } from "../parts/search.js";
 import * as api from "./api.js";
 import { Listeners } from "./listeners.js";
 import { onNews, tellOtherTabs } from "./news.js";
@@ -62,6 +62,8 @@ export class Names {
   #places = null;
   /** @type {Map<string, string>} */
   #spellings = new Map();
+  /** The tests of the last search, which runs on thousands of devices. */
+  #numbered = { query: "", revision: 0, tests: /** @type {RegExp[]} */ ([]) };
   #tag = "";
   #askForWordAt = 0;
   #listeners = new Listeners();
@@ -175,13 +177,19 @@ export class Names {
   }
 
   /**
-   * Whether every word occurs in the device's id, name, place, kind, labels or metrics.
+   * Whether every word occurs in the device's id, name, place, kind, labels or metrics. A number belongs to the word
+   * before it, if any device has the two together.
    * @param {string} id
    * @param {string} query
    * @param {Iterable<string>} types the device's metrics, since this list knows only the named ones
    */
   matches(id, query, types = []) {
     const searched = this.#devices.get(id)?.searched ?? folded(id);
+    if (query !== this.#numbered.query || this.revision !== this.#numbered.revision) {
+      const all = [...this.#devices.values()];
+      this.#numbered = { query, revision: this.revision, tests: numberedIn(query).filter((test) => all.some((one) => test.test(one.searched))) };
+    }
+    if (!this.#numbered.tests.every((test) => test.test(searched))) return false;
     let more = "";
     return wordsOf(query).every((word) => searched.includes(word) || (more ||= folded([...types].join("\n"))).includes(word));
   }

@@ -9,6 +9,7 @@ import { download } from "../parts/download.js";
 import { EpisodeList } from "../parts/episode-list.js";
 import { count, counted, when } from "../parts/format.js";
 import { tell } from "../parts/notice.js";
+import { tabLinks } from "../records/tabs.js";
 import { t } from "../words/language.js";
 
 const AGAIN_MILLISECONDS = 30000;
@@ -42,7 +43,7 @@ export class AnomaliesPage {
     this.#site = site;
     this.#tools = new HistoryTools(query, () => site.feed.now, () => this.show());
     const part = this.#part;
-    this.element = element("div.anomalies-page", {}, element("header.page-head", {}, part.title, part.said, part.save), this.#tools.element, this.#list.element, part.empty, element("div.buttons.paging", {}, part.newest, part.older));
+    this.element = element("div.anomalies-page", {}, element("header.page-head", {}, part.title, tabLinks("anomalies"), part.said, part.save), this.#tools.element, this.#list.element, part.empty, element("div.buttons.paging", {}, part.newest, part.older));
     const note = () => (this.#isNews = true);
     this.#stops = [alarms.onChange(note), site.onEpisodes(note), names.onChange(() => this.#showList())];
   }

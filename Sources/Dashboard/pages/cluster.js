@@ -1,4 +1,4 @@
-// The System page: one sentence on the nodes' health, then the disks, receivers, protection, limits, broker, Modbus, members, ledger, pruner, retired devices, refused readings, audit log and ring.
+// The System page: one sentence on the nodes' health, then the disks, receivers, protection, broker, Modbus, members, ledger, pruner, retired devices, refused readings, audit log and ring.
 
 import { reachTrouble } from "../alarms/banner.js";
 import { drawRing } from "../charts/ring-picture.js";
@@ -9,13 +9,13 @@ import { renew } from "../parts/arrange.js";
 import { childrenOf, element, find, firstChild, lastChild, mark, say } from "../parts/dom.js";
 import { count, counted, moment, smallShare, span } from "../parts/format.js";
 import { refusedItem } from "../parts/refused.js";
+import { tabLinks } from "../records/tabs.js";
 import { auditItem } from "../system/audit.js";
 import { ModbusPanel } from "../modbus/states.js";
 import { BrokerPanel } from "../system/broker.js";
 import { CarePanel } from "../system/care.js";
 import { GiveUp } from "../system/give-up.js";
 import { healthOf, withTroubles } from "../system/health.js";
-import { LimitsPanel } from "../system/limits.js";
 import { ProtectionPanel } from "../system/protection.js";
 import { ReceiversPanel } from "../system/receivers.js";
 import { RetiredPanel } from "../system/retired.js";
@@ -50,7 +50,6 @@ export class ClusterPage {
   #modbus = new ModbusPanel();
   #receivers = new ReceiversPanel();
   #protection = new ProtectionPanel();
-  #limits = new LimitsPanel();
   #care = new CarePanel();
   #retired = new RetiredPanel();
   /** @type {{digest: string, owners: number[], members: string[]} | null} */
@@ -87,7 +86,7 @@ export class ClusterPage {
     this.element = element(
       "div.cluster-page",
       {},
-      element("header.page-head", {}, element("h1", { text: t("System") }), this.#part.said),
+      element("header.page-head", {}, element("h1", { text: t("System") }), tabLinks("cluster"), this.#part.said),
       this.#part.health,
       this.#strip.element,
       element(
@@ -96,7 +95,6 @@ export class ClusterPage {
         this.#care.element,
         this.#receivers.element,
         this.#protection.element,
-        this.#limits.element,
         this.#broker.element,
         this.#modbus.element,
         element("section.panel.wide", { "aria-label": t("Nodes") }, element("h2", { text: t("Nodes") }), element("div.table-area", { tabindex: "0", role: "region", "aria-label": t("Members") }, element("table.members-table", {}, element("thead", {}, element("tr", {}, ...head)), this.#part.members))),
@@ -123,7 +121,6 @@ export class ClusterPage {
     this.#askedAt = performance.now();
     this.#giveUp.ask();
     this.#protection.ask();
-    this.#limits.ask();
     this.#care.ask().then(() => this.#show());
     this.#retired.ask();
     this.#askAudit();

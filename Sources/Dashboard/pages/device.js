@@ -107,8 +107,8 @@ export class DevicePage {
     if (this.#isDisposed) return;
     this.#metrics.start();
     this.#past.load();
-    if (currentQuery().get("edit") === "limit" && may("operate")) this.#metrics.editLimit();
-    setQuery({ edit: "" });
+    if (currentQuery().get("edit") === "limit" && may("operate")) this.#metrics.editLimit(undefined, currentQuery().get("limit") ?? "");
+    setQuery({ edit: "", limit: "" });
   }
 
   /** Picks a range that shows the alarms' start and the device's recent readings. */

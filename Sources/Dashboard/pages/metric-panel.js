@@ -14,6 +14,7 @@ import { may } from "../live/session.js";
 import { element, mark, say } from "../parts/dom.js";
 import { explainRow } from "../parts/explain.js";
 import { when } from "../parts/format.js";
+import { more } from "../parts/more.js";
 import { noteForm, strikeForm } from "../records/forms.js";
 import { t } from "../words/language.js";
 
@@ -26,6 +27,8 @@ export class MetricPanel {
   #context;
   #type;
   #part;
+  #more;
+  #rare;
   #editor = new Editor();
   /** @type {LimitForm | null} */
   #limitForm = null;
@@ -54,7 +57,8 @@ export class MetricPanel {
       legend: element("div.chart-keys"),
     };
     const { name, value, alarm, reason, limit, rename, note, strike, compare, save, legend } = this.#part;
-    const head = element("header.metric-head", {}, element("h2", {}, name), value, alarm, reason, element("div.metric-acts", {}, limit, rename, note, strike, compare, save));
+    [this.#more, this.#rare] = more("more-metric", rename, note, strike, compare, save);
+    const head = element("header.metric-head", {}, element("h2", {}, name), value, alarm, reason, element("div.metric-acts", {}, limit, this.#more, this.#rare));
     this.element.append(head, this.#editor.element, this.chart.element, legend);
   }
 
@@ -67,7 +71,7 @@ export class MetricPanel {
     const [name, unit, own] = [names.metric(id, this.#type), names.unit(id, this.#type), limits.of(this.#type)];
     const role = ROLE_NOTES[names.role(id, this.#type)];
     const formula = names.formula(id, this.#type);
-    const settings = JSON.stringify([name, unit, role, formula, names.states(id, this.#type), own, own.map((limit) => limit.while && limitText(limit, unit, this.#type, id)), isChosen, may("operate")]);
+    const settings = JSON.stringify([name, unit, role, formula, names.states(id, this.#type), own, own.map((limit) => limit.while && limitText(limit, unit, this.#type, id)), isChosen, may("operate"), names.isKnown]);
     const valid = JSON.stringify(names.valid(id, this.#type));
     // The node marks errors by the valid range, so a new one changes the chart's data.
     if (this.#valid && valid !== this.#valid) this.chart.load();
@@ -80,8 +84,10 @@ export class MetricPanel {
     mark(this.element, "chosen", isChosen);
     this.element.setAttribute("aria-label", name);
     this.chart.element.setAttribute("aria-label", t`Chart of ${name}. Arrow keys move along, plus and minus zoom, 0 goes back.`);
-    for (const control of [part.limit, part.rename, part.note, part.strike, part.compare, part.save]) control.setAttribute("aria-label", `${control.textContent}: ${name}`);
+    for (const control of [part.limit, part.rename, part.note, part.strike, part.compare, part.save, this.#more]) control.setAttribute("aria-label", `${control.textContent}: ${name}`);
     part.limit.hidden = part.rename.hidden = part.note.hidden = part.strike.hidden = !may("operate");
+    // A metric that nobody has named yet needs that first.
+    if (names.isKnown && name === this.#type && !unit && this.#rare.contains(part.rename)) this.#more.before(part.rename);
     const keys = own.map((limit) => {
       const text = limitText(heldFor(limit, this.#type), unit, this.#type, id);
       const data = { rests: String(canRest(limit)) };

@@ -7,6 +7,7 @@ import { element, focusedElement, mark, say } from "../parts/dom.js";
 import { count, counted, isolated, smallShare, when } from "../parts/format.js";
 import { confirmed, tell } from "../parts/notice.js";
 import { hasWords } from "../parts/search.js";
+import { tabLinks } from "../records/tabs.js";
 import { t } from "../words/language.js";
 
 const AGAIN_MILLISECONDS = 10000;
@@ -34,7 +35,7 @@ export class ModelsPage {
     this.#opened = query.get("type");
     this.#part = { said: element("p.quiet", { role: "status", text: t("Loading…") }), list: element("div.model-list") };
     const search = element("input.search", { type: "search", value: this.#words, dir: "auto", placeholder: t("Metric"), "aria-label": t("Search the metrics"), on: { input: (event) => this.#find(event.currentTarget.value) } });
-    this.element = element("div.models-page", {}, element("header.page-head", {}, element("h1", { text: t("Models") }), this.#part.said), element("div.tools", {}, search, element("p.quiet.models-about", { text: ABOUT })), this.#part.list);
+    this.element = element("div.models-page", {}, element("header.page-head", {}, element("h1", { text: t("Models") }), tabLinks("models"), this.#part.said), element("div.tools", {}, search, element("p.quiet.models-about", { text: ABOUT })), this.#part.list);
   }
 
   /** @param {string} words */

@@ -1,13 +1,15 @@
-// The first page: a sentence on the plant, then what needs a person, then the devices.
+// The first page, and the state of a place: a sentence, then what needs a person, then the sites and the devices.
 
 import { KINDS } from "../alarms/alarm-tools.js";
 import { Attention } from "../alarms/attention.js";
+import { devicesOf } from "../alarms/facts.js";
 import { sentence, systemTrouble } from "../alarms/sentence.js";
 import { DeviceSection } from "../fleet/device-section.js";
+import { Sites } from "../fleet/sites.js";
 import { alarms } from "../live/alarms.js";
 import { BrokerWatch } from "../live/broker.js";
 import { names } from "../live/names.js";
-import { setQuery } from "../parts/address.js";
+import { placeAddress, setQuery } from "../parts/address.js";
 import { element, firstChild, mark, say } from "../parts/dom.js";
 import { isHeld } from "../parts/hand.js";
 import { PlaceSelect } from "../parts/place-select.js";
@@ -22,10 +24,11 @@ export class OverviewPage {
   #choice;
   #attention;
   #devices;
+  #sites;
   #guides;
   #lead = element("b");
   #rest = element("span");
-  #sentence = element("h1.sentence", {}, this.#lead, " ", this.#rest);
+  #sentence;
   #trouble = element("p.notice.system-trouble", { hidden: true }, element("span"), " ", element("a", { href: "#/cluster", text: t("Details") }));
   #search = element("input.search", {
     id: "search", type: "search", dir: "auto", placeholder: t("Search"), "aria-label": t("Find alarms and devices by name, place or label"),
@@ -47,15 +50,18 @@ export class OverviewPage {
       type: read("type"),
       state: read("state", ["online", "anomaly", "learning", "silent"]),
       layout: read("layout", ["cards", "list"]),
+      sort: /^(name$|(high|low):.)/.test(read("sort")) ? read("sort") : "",
       alarms: read("alarms", KINDS),
     };
+    this.#sentence = element(this.#choice.place ? "p.sentence" : "h1.sentence", {}, this.#lead, " ", this.#rest);
+    this.#sites = new Sites(site, this.#choice);
     this.#attention = new Attention(site, this.#choice, (change) => this.#choose(change));
     this.#devices = new DeviceSection(site, this.#choice, (change) => this.#choose(change));
     this.#guides = new Guides(site);
     this.#place = new PlaceSelect(this.#choice.place, (place) => this.#choose({ place }));
     this.#place.element.id = "place";
     const head = element("header.plant-head", {}, this.#sentence, element("div.tools", {}, this.#search, this.#place.element));
-    this.element = element("div.overview", {}, head, this.#trouble, this.#guides.demo, this.#attention.element, this.#guides.steps, this.#devices.element);
+    this.element = element("div.overview", {}, head, this.#trouble, this.#guides.demo, this.#attention.element, this.#guides.steps, this.#sites.element, this.#devices.element);
     this.#stops = [this.#place.dispose, alarms.onChange(() => this.#showAlarms()), names.onChange(() => this.show(false))];
     this.#isLinkToDevices = query.get("show") === "devices";
     setQuery({ show: "" });
@@ -63,6 +69,11 @@ export class OverviewPage {
 
   /** @param {Partial<PlantChoice>} change @param {boolean} push whether Back undoes it */
   #choose(change, push = true) {
+    if (change.place !== undefined && change.place !== this.#choice.place) {
+      const { place, ...rest } = { ...this.#choice, ...change };
+      location.hash = placeAddress(place, rest);
+      return;
+    }
     Object.assign(this.#choice, change);
     setQuery(change, { push });
     this.show();
@@ -70,9 +81,9 @@ export class OverviewPage {
 
   show(isAsked = true) {
     const { q, place } = this.#choice;
-    this.title = place;
     if (this.#search.value.trim() !== q) this.#search.value = q;
     this.#place.element.value = place;
+    this.#sites.show(isAsked);
     this.#devices.show(isAsked);
     this.#guides.show();
     this.#showAlarms(isAsked);
@@ -83,11 +94,20 @@ export class OverviewPage {
     this.#showSentence();
   }
 
+  /** An alarm without devices, such as one of Starling itself, concerns every place. */
+  get #ownAlarms() {
+    const { place } = this.#choice;
+    if (!place) return alarms;
+    /** @param {string[]} ids */
+    const isHere = (ids) => ids.length === 0 || ids.some((id) => names.inPlace(id, place));
+    return { list: names.isKnown ? alarms.list.filter((alarm) => isHere(devicesOf(alarm))) : [], isKnown: alarms.isKnown && names.isKnown, trouble: alarms.trouble };
+  }
+
   #showSentence() {
     const isStill = isHeld(this.#attention.element);
     // One line more or less would move the rows below.
     this.#sentence.style.height = isStill ? `${this.#sentence.getBoundingClientRect().height}px` : "";
-    const { tone, lead, rest } = sentence(alarms, this.#devices.counts, this.#site.feed.now);
+    const { tone, lead, rest } = sentence(this.#ownAlarms, this.#devices.counts, this.#site.feed.now);
     mark(this.#sentence, "tone", tone);
     say(this.#lead, lead);
     say(this.#rest, rest);
@@ -98,6 +118,7 @@ export class OverviewPage {
   }
 
   changed() {
+    this.#sites.show();
     this.#devices.show();
     this.#guides.show();
     if (!this.#isLinkToDevices || !this.#site.isKnown) return;

@@ -1,5 +1,6 @@
 // The pages by their names in the address. Only the first page loads at the start, so that its alarms show sooner.
 
+import { placeAddress } from "../parts/address.js";
 import { element } from "../parts/dom.js";
 import { t } from "../words/language.js";
 import { OverviewPage } from "./overview.js";
@@ -9,13 +10,14 @@ import { OverviewPage } from "./overview.js";
 /** @type {Record<string, () => Promise<PageClass>>} */
 const OTHERS = {
   device: async () => (await loadCharts().then(() => import("./device.js"))).DevicePage,
+  place: async () => (await import("../places/page.js")).PlacePage,
   anomalies: async () => (await import("./anomalies.js")).AnomaliesPage,
   compare: async () => (await loadCharts().then(() => import("../compare/page.js"))).ComparePage,
   use: async () => (await loadCharts().then(() => import("../use/page.js"))).UsePage,
   log: async () => (await import("../records/log-page.js")).LogPage,
   "hand-over": async () => (await import("../records/hand-over-page.js")).HandOverPage,
   changes: async () => (await import("../changes/page.js")).ChangesPage,
-  protection: async () => (await import("../records/protection-page.js")).ProtectionPage,
+  limits: async () => (await import("../limits/page.js")).LimitsPage,
   wall: async () => (await import("../wall/page.js")).WallPage,
   names: async () => (await import("./names.js")).NamesPage,
   cluster: async () => (await import("./cluster.js")).ClusterPage,
@@ -29,11 +31,27 @@ const loaded = new Map();
 /** @type {Promise<unknown> | null} */
 let charts = null;
 
+/** @type {Record<string, string>} */
+const HEADS = { place: "", log: "anomalies", "hand-over": "anomalies", changes: "anomalies", use: "compare", wall: "compare", models: "cluster" };
+
 /**
  * The page whose link in the header stands for a page.
  * @param {string} name
  */
-export const headOf = (name) => (["use", "log", "hand-over", "changes", "protection", "wall"].includes(name) ? "compare" : name);
+export const headOf = (name) => HEADS[name] ?? name;
+
+/**
+ * The present form of an address, which may come from an old bookmark or message.
+ * @param {string} hash
+ */
+export function presentAddress(hash) {
+  const [path, query = ""] = hash.replace(/^#\/?/, "").split("?");
+  const { place = "", ...rest } = Object.fromEntries(new URLSearchParams(query));
+  const name = path.split("/")[0];
+  if (name === "protection") return hash.replace("protection", "limits");
+  if (name === "place") return /^place\/*$/.test(path) ? placeAddress("", rest) : hash;
+  return place && !Object.hasOwn(OTHERS, name) ? placeAddress(place, rest) : hash;
+}
 
 /** Resolves even if the node lacks the library, because the device's page works without charts. */
 function loadCharts() {

@@ -24,8 +24,14 @@ export function setQuery(values, { push = false } = {}) {
   }
 }
 
-/** @param {string} id @param {Record<string, string>} values */
-export function deviceAddress(id, values = {}) {
+/** @param {Record<string, string>} values */
+function queryOf(values) {
   const query = new URLSearchParams(Object.entries(values).filter(([, value]) => value));
-  return `#/device/${encodeURIComponent(id)}${query.size > 0 ? `?${query}` : ""}`;
+  return query.size > 0 ? `?${query}` : "";
 }
+
+/** @param {string} id @param {Record<string, string>} values */
+export const deviceAddress = (id, values = {}) => `#/device/${encodeURIComponent(id)}${queryOf(values)}`;
+
+/** @param {string} place a path @param {Record<string, string>} values */
+export const placeAddress = (place, values = {}) => (place ? `#/place/${place.split("/").map(encodeURIComponent).join("/")}` : "#/") + queryOf(values);

@@ -181,6 +181,8 @@ export function when(milliseconds, now = Date.now()) {
 
 /** @param {number} milliseconds */
 export const dayOf = (milliseconds) => day(new Date(milliseconds));
+/** @param {number} milliseconds */
+export const dayAndYearOf = (milliseconds) => dayAndYear(new Date(milliseconds));
 /**
  * Includes the year, because a list may span two.
  * @param {number} milliseconds

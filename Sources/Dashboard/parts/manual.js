@@ -6,6 +6,9 @@ import { element } from "./dom.js";
 const PARTS = {
   "": "use/dashboard.md#plant",
   device: "use/dashboard.md#one-device",
+  place: "use/dashboard.md#a-place",
+  limits: "use/dashboard.md#limits",
+  changes: "use/changes.md",
   anomalies: "use/dashboard.md#past-alarms",
   compare: "use/exploring.md#compare",
   use: "use/exploring.md#use",

@@ -26,3 +26,14 @@ export function hasWords(text, query) {
   const plain = folded(text);
   return wordsOf(query).every((word) => plain.includes(word));
 }
+
+/**
+ * A test for each number that follows a word, as in "Chiller 4". It passes neither "Chiller 14" nor "Chiller 2, Shop 4".
+ * @param {string} query
+ * @returns {RegExp[]} for folded text
+ */
+export function numberedIn(query) {
+  const words = wordsOf(query);
+  const pairs = words.slice(1).map((number, index) => [words[index], number]).filter(([word, number]) => /\D$/.test(word) && /^\d+$/.test(number));
+  return pairs.map(([word, number]) => new RegExp(`${word.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")}\\p{L}*[ _#.-]*0*${number}(?!\\d)`, "u"));
+}

@@ -1,4 +1,4 @@
-// Who is signed in, and the button that ends the session in all tabs of this browser.
+// Who is signed in, the links that their role needs, and the button that ends the session in all tabs of this browser.
 
 import { signOut } from "../live/api.js";
 import { tellOtherTabs } from "../live/news.js";
@@ -23,8 +23,11 @@ export function offerSignOut(button) {
     say(byId("who"), person);
     byId("who").hidden = person === "";
     mark(document.body, "named", person !== "");
-    byId("setup-link").hidden = !may("admin");
-    for (const page of ["models", "cluster"]) find(document, `a[href="#/${page}"]`).hidden = hasSomePlaces();
+    for (const scope of /** @type {const} */ (["operate", "admin"])) {
+      for (const link of document.querySelectorAll(`[data-needs=${scope}]`)) link.toggleAttribute("hidden", !may(scope));
+    }
+    // A person of some places has no System page. The gaps in their protection are the nearest that they may see.
+    if (hasSomePlaces()) Object.assign(find(byId("banner"), "a"), { href: "#/limits", title: "" });
   };
   onSessionChange(show);
   show();

@@ -6,6 +6,7 @@ import { alarms } from "../live/alarms.js";
 import { names } from "../live/names.js";
 import { reach } from "../live/reach.js";
 import { setQuery } from "../parts/address.js";
+import { placeAddress } from "../parts/address.js";
 import { byId, element, mark, say } from "../parts/dom.js";
 import { counted, minuteOf } from "../parts/format.js";
 import { t } from "../words/language.js";
@@ -87,6 +88,6 @@ export class WallPage {
 
 /** @param {Tile} tile */
 function tileItem({ place, name, tone, isUnseen, state, detail }) {
-  const link = element("a", { href: `#/?${new URLSearchParams({ place })}` }, element("h2", { dir: "auto", text: name }), element("b", { text: state }), element("bdi", { text: detail }));
+  const link = element("a", { href: placeAddress(place) }, element("h2", { dir: "auto", text: name }), element("b", { text: state }), element("bdi", { text: detail }));
   return element("li.tile", { data: { tone, unseen: isUnseen } }, link);
 }

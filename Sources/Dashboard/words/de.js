@@ -9,9 +9,10 @@ import { files } from "./de/import.js";
 import { limits } from "./de/limits.js";
 import { modbus } from "./de/modbus.js";
 import { pages } from "./de/pages.js";
+import { places } from "./de/places.js";
 import { setup } from "./de/setup.js";
 import { system } from "./de/system.js";
 import { terms } from "./de/terms.js";
 
 /** @type {Record<string, string>} */
-export const german = { ...alarms, ...changes, ...devices, ...exploring, ...findings, ...files, ...limits, ...modbus, ...pages, ...setup, ...system, ...terms };
+export const german = { ...alarms, ...changes, ...devices, ...exploring, ...findings, ...files, ...limits, ...modbus, ...pages, ...places, ...setup, ...system, ...terms };

@@ -60,12 +60,14 @@ extension Serial {
         private func failing(_ shift: Shift) async throws {
             try await shift.job("a receiver fails") {
                 try await shift.see("phone: failing: ", in: row)
+                try await shift.see("Nobody has got the latest message", in: row)
                 try await shift.see("404", in: "\(row) .alarm-delivery")
                 try await shift.see("Receiver phone is failing, 1 message waiting", in: "#banner")
                 #expect(try await shift.browser.audit() == [])
                 try await shift.click("#banner a", saying: "404")
                 try await shift.see("Receiver phone is failing", in: ".health[data-level=bad]")
                 try await shift.see("404", in: "[data-receiver=phone]")
+                try await shift.click(".nav a", saying: "Limits")
                 try await shift.see("covers 1 series", in: "[data-limit=freezer]")
             }
         }

@@ -26,8 +26,9 @@ extension Serial {
                 try await warnAboveEight(shift, plant)
                 try await limitsAreChangedAndRemoved(shift, plant)
                 try await limitsOfAPatternAreDrawn(shift, plant)
-                try await shift.job("relearn") {
+                try await shift.job("relearn", clicks: 4) {
                     try await shift.click(Self.card)
+                    try await shift.click("[data-act=more-device]")
                     try await shift.click("button", saying: "Relearn")
                     try await shift.click("button", saying: "Forget and relearn")
                     try plant.wait("the audit row") { try plant.node.get("/audit").text.contains("relearn") }

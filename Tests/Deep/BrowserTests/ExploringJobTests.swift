@@ -60,7 +60,8 @@ extension Serial {
         private func job(_ shift: Shift, _ name: String, in tab: String, _ steps: () async throws -> Void) async throws
         {
             try await shift.job(name, clicks: 4) {
-                try await shift.click(".nav a", saying: "Explore")
+                let isRecord = ["Monthly log", "Hand-over"].contains(tab)
+                try await shift.click(".nav a", saying: isRecord ? "History" : "Explore")
                 if tab != "Compare" { try await shift.click(".tabs a", saying: tab) }
                 try await steps()
             }
@@ -103,6 +104,7 @@ extension Serial {
 
         private func use(_ shift: Shift, _ plant: Plant) async throws {
             try await job(shift, "replace a meter", on: "meter-2") {
+                try await shift.click("[data-act=more-device]")
                 try await shift.click("button", saying: "Replace")
                 try await shift.submit(["by": "meter-3"])
                 try await shift.see("replaces meter-2")
@@ -123,6 +125,7 @@ extension Serial {
             let summary = "/history?device_id=tank&type=t&every=1mo"
             try await job(shift, "strike a reading out", on: "tank") {
                 try await shift.waitForChart("axis.chart.scales.y.max > 800")
+                try await shift.click("[data-act=more-metric]")
                 try await shift.click("button", saying: "Strike out")
                 try await shift.submit(["reason": Self.markup])
                 try await shift.see("1 reading struck out, 850 °C", in: ".entry")
@@ -137,8 +140,10 @@ extension Serial {
         }
 
         private func derive(_ shift: Shift, _ plant: Plant) async throws {
-            try await job(shift, "flow minus return", on: "boiler") {
+            try await shift.job("flow minus return", clicks: 5) {
+                try await shift.click("[data-device=boiler] .device-link")
                 try await shift.waitForChart()
+                try await shift.click("[data-act=more-device]")
                 try await shift.click("button", saying: "Derived metric")
                 try await shift.choose("flow", in: "[name=first]")
                 try await shift.choose("back", in: "[name=second]")
@@ -159,6 +164,7 @@ extension Serial {
                 try await shift.see(Self.markup, in: ".alarm")
             }
             try await job(shift, "a note on a chart", on: "tank") {
+                try await shift.click("[data-act=more-metric]")
                 try await shift.click("[data-act=note-metric]")
                 try await shift.submit(["text": "Seal changed"])
                 try await shift.see("Seal changed", in: ".device-journal")

@@ -134,6 +134,7 @@ extension Serial {
                 try await shift.click("[name=while-is][value=closed]")
                 try await shift.choose("10m", in: "[name=while-after]")
                 try await shift.choose("1h", in: "[name=while-at-most]")
+                try await shift.choose("typed", in: "[name=hours-kind]")
                 #expect(try await shift.browser.audit() == [])
                 try await shift.submit(["hours": "Mon–Thu, Fri - Sun", "advice": "Shut the door."])
                 try await shift.see(

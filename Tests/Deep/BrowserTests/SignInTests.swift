@@ -58,8 +58,9 @@ extension Serial {
                 try await browser.wait(acrossPagesUntil: Self.isDashboard)
                 try await browser.wait(acrossPagesUntil: "!document.querySelector('#sign-out').hidden")
                 #expect(try await browser.audit() == [])
-                // A key that only reads is not offered the upload.
-                try await browser.click(".nav a", saying: "Names")
+                // A key that only reads is offered neither the pages for changes nor the upload.
+                #expect(try await browser.texts(of: ".nav a") == ["Plant", "Limits", "History", "Explore"])
+                try await browser.open(url + "#/names")
                 try await browser.wait(until: Browser.element(".sheet"))
                 #expect(try await browser.texts(of: ".sheet button") == ["Download the sheet"])
                 _ = try await browser.value(

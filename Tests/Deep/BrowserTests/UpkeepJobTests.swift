@@ -53,8 +53,9 @@ extension Serial {
                 #expect(try await shift.browser.texts(of: "\(model) button") == buttons + ["Train now", "Versions"])
                 #expect(try plant.node.get("/models").text.contains("\"t@\(version)\""))
             }
-            try await shift.job("train and roll back a model") {
-                try await shift.click(".nav a", saying: "Models")
+            try await shift.job("train and roll back a model", clicks: 4) {
+                try await shift.click(".nav a", saying: "System")
+                try await shift.click(".tabs a", saying: "Models")
                 try await expect(version: 1, buttons: [])
                 try await shift.click("\(model) button", saying: "Train now")
                 try await expect(version: 2, buttons: ["Roll back to version 1"])

@@ -84,11 +84,21 @@ import Testing
             to('phone', 'sent', '07:55'), to('mail', 'sent', '09:00', 'its end'), to('vet', 'held', '06:00', 'by the rule "x"'),
             to('boss', 'failing', '07:56', '550 5.4.5'), to('c', 'muted', null, 'cleaning'), to('d', 'muted', null, 'cleaning'),
         ] }), alarm('b')]);
-        same([...find('.alarm-delivery').children].map(one => one.textContent.replace('5 Mar 2020, ', '')).join('|'),
-            'sent to phone 07:55|its end sent to mail 09:00|vet: held until 06:00 by the rule "x"|boss: failing: 550 5.4.5|muted: cleaning');
+        const line = () => [...find('.alarm-delivery').children].map(one => one.innerText.replace('5 Mar 2020, ', '')).join('|');
+        same(line(), 'sent to phone 07:55|its end sent to mail 09:00|boss: failing: 550 5.4.5|muted: cleaning|vet: held until 06:00 by the rule "x"');
         same(top(), before);
         document.body.dispatchEvent(new PointerEvent('pointermove'));
         await until(() => top() > before);
+        const held = detail => ['x', 'y', 'z'].map(name => to(name, 'held', null, detail));
+        for (const [deliveries, words] of [
+            [held('by the rule "x"'), 'Nobody was told|not for 3 receivers'],
+            [held('because it belongs to the demo'), 'Nobody was told|3 receivers: held because it belongs to the demo'],
+            [held('because the alarm of t tells of this device'), '3 receivers: held because the alarm of t tells of this device'],
+            [[...held('by the rule "x"'), to('phone', 'waiting', null)], 'phone: waiting|not for 3 receivers'],
+        ]) {
+            await show([alarm('a', { deliveries })]);
+            await until(() => line() === words);
+        }
         """
 
     private static let urgent = """
@@ -182,9 +192,11 @@ import Testing
         same(text('[data-gap=nobody]'), '');
         find('.protection summary').click();
         check('the quiet hours', text('[data-gap=nobody]').includes('00:00-06:00'));
-        await until(() => text('.limit-list li') && text('.health-sentence').includes('muted'));
+        await until(() => text('.health-sentence').includes('muted'));
         check('a mute is not well', find('.health').dataset.level !== 'well');
         check('the rules', text('[data-receiver=phone]').includes('night: only high'));
+        location.hash = '#/limits';
+        await until(() => text('.limit-list li'));
         check('a useless limit comes first', text('.limit-list li').includes('check the type'));
         routes['/limits/d'] = ({ method }) => (same(method, 'DELETE'), routes['/limits'].pop());
         find('.limit-list button').click();

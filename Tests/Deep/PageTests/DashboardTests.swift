@@ -218,7 +218,9 @@ struct DashboardTests {
         let node = fleet(count: 3)
         node.change { $0.rows = [DeviceRow("device-00")] }
         try await inBrowser(node) { browser, address in
-            for page in ["", "#/device/device-00", "#/anomalies", "#/names", "#/cluster", "#/models"] {
+            for page in [
+                "", "#/device/device-00", "#/anomalies", "#/names", "#/cluster", "#/models", "#/limits", "#/place/Barn",
+            ] {
                 try await browser.open(address + page)
                 try await browser.wait(until: "document.getElementById('page').children.length === 1")
             }

@@ -1,6 +1,8 @@
 // The answers about places and changes.
 
-type PlantPlace = { id: string; path: string; name: string; parent: string | null; devices: number };
+type PlantPlace = { id: string; path: string; name: string; parent: string | null; devices: number; former_paths?: string[]; open?: string | null; holidays?: string[] };
+/** `text` is the node's, and the days are like `2027-12-24`. */
+type Holiday = Record<"text" | "first" | "last" | "name", string>;
 type PlantEdit<Value> = { kind: string; subject: string; type?: string; field?: string; old: Value | null; new: Value | null };
 type PlantEdits = { moved?: { from: string; to: string }; edits: PlantEdit<any>[]; edits_total: number };
 type PlantChange = PlantEdits & { id: string; at: string; by: string; undoes?: string; final?: boolean };

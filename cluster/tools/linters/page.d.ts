@@ -63,7 +63,7 @@ type HistoryPoint = number[];
 // The live feed
 
 type StreamEvent = { name: string; data: string };
-type RequestOptions = { method?: string; body?: object; csv?: Blob | ArrayBuffer | string; file?: Blob; signal?: AbortSignal; accept?: string; tag?: string; timeout?: number };
+type RequestOptions = { method?: string; body?: object; csv?: Blob | ArrayBuffer | string; calendar?: ArrayBuffer; file?: Blob; signal?: AbortSignal; accept?: string; tag?: string; timeout?: number };
 
 type StreamState = { isOpen: boolean; failures: number; lastID: string | null };
 /** A tab's claim to hold the stream for all. */

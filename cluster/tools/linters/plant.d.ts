@@ -21,8 +21,8 @@ interface RemovalPlan {
   kept?: string[];
 }
 
-/** The first page's part of the address. An empty value is the default. */
-type PlantChoice = Record<"q" | "place" | "state" | "type" | "layout" | "alarms", string>;
+/** The part of the address that the first page and a place's page share. An empty value is the default. */
+type PlantChoice = Record<"q" | "place" | "state" | "type" | "layout" | "sort" | "alarms", string>;
 
 /** The devices of one place. `title` is empty if no device has a place. */
 type PlaceGroup = { place: string; title: string; devices: Device[]; alarmed: number };

@@ -191,4 +191,8 @@ export const alarms = {
   "Device, place, metric or label": "Gerät, Ort, Messgröße oder Merkmal",
   "Search the whole history": "Den ganzen Verlauf durchsuchen",
   "Kind": "Art",
+  "Nobody was told": "Niemand wurde benachrichtigt",
+  "Nobody has got the latest message": "Niemand hat die letzte Nachricht erhalten",
+  "not for {}": "nicht für {}",
+  "receivers": "Empfänger",
 };

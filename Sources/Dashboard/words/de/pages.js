@@ -145,4 +145,7 @@ export const pages = {
   "Reload": "Neu laden",
   "Set-up": "Einrichtung",
   "Only an administrator can set up receivers, people, keys and the broker, and import files.": "Nur ein Administrator kann Empfänger, Personen, Schlüssel und den Broker einrichten und Dateien importieren.",
+  "Past alarms": "Frühere Alarme",
+  "Related pages": "Verwandte Seiten",
+  "More": "Mehr",
 };
