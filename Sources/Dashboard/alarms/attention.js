@@ -112,8 +112,9 @@ export class Attention {
     this.#tools.show(open, this.#choice.alarms);
     this.#showMissing(isAsked);
     this.#aside.show(asideTitle(aside), aside.slice(0, NAMED_MAX).map((alarm) => isolated(subjectOf(alarm).device)).join(", "), false, isAsked);
-    say(this.#elsewhere, t`Show ${counted(this.#filteredOut, "alarm")} outside this filter`);
-    const none = this.#filteredOut > 0 ? t("No alarm matches") : missing.length > 0 ? t("No other alarms") : t("No open alarms");
+    const [isSearch, others] = [this.#choice.q !== "", counted(this.#filteredOut, "alarm")];
+    say(this.#elsewhere, isSearch ? t`Show ${others} outside this filter` : t`Show ${others} in other places`);
+    const none = isSearch && this.#filteredOut > 0 ? t("No alarm matches") : missing.length > 0 ? t("No other alarms") : t("No open alarms");
     say(this.#heading, this.#lists.open.shown.length + open.length > 0 || alarms.trouble || !alarms.isKnown ? t("Alarms") : none);
     this.#person.hidden = !may("operate");
     if (!isAsked && isHeld(this.element)) return;
@@ -125,7 +126,7 @@ export class Attention {
   #showMissing(isAsked) {
     const { missing, open } = this.#sorted;
     const devices = missingCount(missing, 0);
-    const named = missing.flatMap(devicesOf).slice(0, NAMED_MAX).map((id) => isolated(names.device(id)));
+    const named = missing.flatMap(devicesOf).slice(0, NAMED_MAX).map((id) => isolated(names.distinct(id)));
     if (named.length > 0 && devices > named.length) named.push(t`and ${count(devices - named.length)} more`);
     // The line stays folded while it would push a graver alarm down.
     const isGravest = missing.length > 0 && byUrgency([missing[0], ...open.slice(0, 1)])[0] === missing[0];

@@ -51,7 +51,7 @@ const isTold = ({ deliveries = [] }) => deliveries.some(({ state }) => state ===
 /** @param {Alarm[]} untaken */
 function untakenText(untaken) {
   const [{ device_id }] = untaken;
-  const sentence = untaken.length > 1 || device_id === "*" ? t`High alarms that no receiver takes: ${count(untaken.length)}.` : t`No receiver takes the high alarm of ${isolated(names.device(device_id))}.`;
+  const sentence = untaken.length > 1 || device_id === "*" ? t`High alarms that no receiver takes: ${count(untaken.length)}.` : t`No receiver takes the high alarm of ${isolated(names.distinct(device_id))}.`;
   if (untaken.every(isTold)) return `${sentence} ${t("The fallback was told.")}`;
   return untaken.some(isTold) ? sentence : `${sentence} ${t("Nobody was told.")}`;
 }

@@ -1,5 +1,6 @@
 // The sentence that says how the plant is.
 
+import { names } from "../live/names.js";
 import { valueAndUsual } from "../parts/explain.js";
 import { count, counted, duration, isolated } from "../parts/format.js";
 import { t } from "../words/language.js";
@@ -33,7 +34,8 @@ export function sentence({ list, isKnown, trouble }, counts, now) {
   if (!isKnown) return { tone: "none", lead: t("Reading the alarms …"), rest: "" };
   if (active.length === 0) return withoutAlarms(list, counts);
   const [gravest] = active;
-  const { device, metric, unit } = subjectOf(gravest);
+  const { device: name, metric, unit } = subjectOf(gravest);
+  const device = names.distinct(gravest.device_id, name);
   const lead = t`${counted(active.length, "alarm")},${active.length > 1 ? t(" the gravest") : ""} for ${duration(now - Date.parse(sinceOf(gravest)))}:`;
   if (isMissing(gravest)) return { tone: gravest.priority, lead, rest: t`${isolated(device)} ${gravest.devices > 1 ? t("are") : t("is")} silent` };
   if (isSystem(gravest)) return { tone: gravest.priority, lead, rest: isolated((gravest.finding?.phrase ?? device).split(". ")[0]) };

@@ -49,6 +49,7 @@ export class LimitsPanel {
   #item(limit, all) {
     const { id, covers, warning, type } = limit;
     const original = limit.instead_of ? all.find((one) => one.id === limit.instead_of) : undefined;
+    const home = names.place(deviceOf(limit));
     const example = exampleOf(limit, all, this.#site.fleet.devices, this.#place);
     // A limit that also guards other places must not be removed from the page of one.
     const isOwn = belongsTo(limit, this.#place) && (!hasSomePlaces() || Boolean(deviceOf(limit) || limit.place));
@@ -58,6 +59,7 @@ export class LimitsPanel {
       "p.setting-facts",
       {},
       element("b", { text: scopeText(limit), title: id }),
+      home && home !== this.#place && !limit.place ? element("bdi.quiet", { text: home }) : null,
       element("span", { text: limitRule(limit, names.unit(example, type), example || limit.devices) }),
       original ? element("span", { text: t`instead of the limit on ${scopeText(original)}` }) : null,
       isOwn ? null : element("span.quiet", { text: t("shared with other places") }),

@@ -62,6 +62,8 @@ export class Names {
   #places = null;
   /** @type {Map<string, string>} */
   #spellings = new Map();
+  /** @type {Map<string, string | null> | null} The place of each name, or null if several places have that name. */
+  #homes = null;
   /** The tests of the last search, which runs on thousands of devices. */
   #numbered = { query: "", revision: 0, tests: /** @type {RegExp[]} */ ([]) };
   #tag = "";
@@ -72,6 +74,18 @@ export class Names {
   /** @param {string} id @returns {string} the device's name, or else its id */
   device(id) {
     return this.#devices.get(id)?.name || id;
+  }
+
+  /**
+   * The device's name, with its place if another place has a device of that name, as the shops of a chain do.
+   * @param {string} id
+   */
+  distinct(id, name = this.device(id)) {
+    if (!this.#homes) {
+      this.#homes = new Map();
+      for (const one of this.#devices.values()) this.#homes.set(one.name, this.#homes.has(one.name) && this.#homes.get(one.name) !== one.place ? null : one.place);
+    }
+    return this.#homes.get(name) === null && this.place(id) ? `${name} (${this.place(id)})` : name;
   }
 
   /** @param {string} id */
@@ -226,7 +240,7 @@ export class Names {
     const [devices, spellings] = [new Map(), new Map()];
     const tag = await api.names(this.#tag, (device) => devices.set(device.device_id, entryOf(device, spellings)));
     if (tag === null) return true;
-    [this.#devices, this.#spellings, this.#tag, this.#places] = [devices, spellings, tag, null];
+    [this.#devices, this.#spellings, this.#tag, this.#places, this.#homes] = [devices, spellings, tag, null, null];
     this.isKnown = true;
     this.revision += 1;
     this.#listeners.tell();

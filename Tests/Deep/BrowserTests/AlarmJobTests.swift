@@ -45,7 +45,7 @@ extension Serial {
                 try await shift.choose("Cellar", in: "#place")
                 try await shift.see(exactly: ["Cellar"], in: "h1")
                 try await browser.reload()
-                try await shift.see("Show 1 alarm outside this filter")
+                try await shift.see("Show 1 alarm in other places")
                 try await shift.see("Milk tank 1", in: ".row")
                 try await shift.see(exactly: ["Milk tank 1"], in: ".row-link, .alarm")
                 _ = try await browser.value(of: "history.back()")

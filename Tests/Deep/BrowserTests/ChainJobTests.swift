@@ -60,9 +60,9 @@ extension Serial {
             let messages = ids.map {
                 #"{"device_id":"\#($0)","metrics":[{"type":"t","value":\#(["s2-u9", "s6-u3"].contains($0) ? 11 : 4)}]}"#
             }
+            // A second message would teach the node an interval, after which the chillers would fall silent.
+            try root.must("POST", "/data", "[\(messages.joined(separator: ","))]")
             try node.expect("two alarms, of which one is sent") {
-                try root.must("POST", "/data", "[\(messages.joined(separator: ","))]")
-                node.process.nap(500)
                 let alarms = try root.ask("GET", "/alarms").text
                 return ["s2-u9", "s6-u3", #""sent""#].allSatisfy(alarms.contains)
             }
@@ -73,6 +73,8 @@ extension Serial {
             try await shift.job("which shop needs me, and who knows") {
                 try await shift.see(exactly: [2, 6, 1, 3, 4, 5].map { "Shop \($0)" }, in: ".site-name")
                 try await shift.see("Shop 6 1 alarm Chiller 3: 11 °C", in: ".site[data-tone=high]")
+                try await shift.see("Chiller 9 (Shop 2), 11 °C", in: ".sentence")
+                try await shift.see("the high alarm of Chiller 3 (Shop 6)", in: "#banner")
                 try await shift.see("sent to phone-2", in: told)
                 try await shift.see(exactly: ["Nobody was told not for 5 receivers"], in: "\(untold) .alarm-delivery")
                 #expect(try await shift.browser.texts(of: "\(told) [data-delivery]").count == 1)
@@ -87,6 +89,7 @@ extension Serial {
                 try await shift.browser.type("Chiller 4", into: "#search")
                 try await shift.browser.wait(until: "document.querySelector('.count b').textContent === '6'")
                 #expect(try await shift.browser.texts(of: ".site, .alarm") == [])
+                try await shift.see("Show 2 alarms outside this filter")
                 try await Walk(shift.browser).look("search")
                 try await shift.browser.type("shop 5 chiller 4", into: "#search")
                 try await shift.see(exactly: ["Shop 5", "Chiller 4"], in: ".row-link")
@@ -118,6 +121,7 @@ extension Serial {
             try await shift.job("all limits") {
                 try await shift.click(".nav a", saying: "Limits")
                 try await shift.see("covers 15 series", in: "[data-limit=pattern]")
+                try await shift.see("t of Chiller 1 Shop 2", in: "[data-limit=own]")
                 try await Walk(shift.browser).look("limits")
                 try await shift.choose("Shop 4", in: ".page-head select")
                 try await shift.see(exactly: ["t of all “chiller” devices", "t of all s4-*"], in: ".limit-list b")

@@ -137,6 +137,9 @@ extension Serial {
                 try await shift.see("Summer break as in Office", in: ".holidays li")
                 #expect(try await shift.browser.texts(of: ".holidays button") == [])
             }
+            try await shift.choose("de", in: "#language")
+            try await Walk(shift.browser).see("Mo–Fr 07:00–18:00 wie in Office", in: ".opening-hours")
+            try await Walk(shift.browser).look("calendar-in-german")
         }
     }
 }

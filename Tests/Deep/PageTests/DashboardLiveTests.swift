@@ -131,11 +131,11 @@ import Testing
     private static let address = """
         const { setQuery, currentQuery } = await import(folder + 'parts/address.js');
         const shown = document.getElementById('page').firstChild;
-        setQuery({ q: 'a?b&c #牛', place: 'Hall 1' });
-        setQuery({ place: '', from: 0 }, { push: true });
+        setQuery({ q: 'a?b&c #牛', type: 'Hall 1' });
+        setQuery({ type: '', from: 0 }, { push: true });
         same([...currentQuery()], 'q,a?b&c #牛,from,0');
         check('the page stays', shown.isConnected);
         await new Promise(resolve => { addEventListener('hashchange', resolve); history.back(); });
-        same(currentQuery().get('place'), 'Hall 1');
+        same(currentQuery().get('type'), 'Hall 1');
         """
 }

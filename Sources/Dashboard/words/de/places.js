@@ -6,6 +6,7 @@ export const places = {
   "There is no such place, or you may not see it.": "Diesen Ort gibt es nicht, oder Sie dürfen ihn nicht sehen.",
   "Show all {} places": "Alle {} Orte zeigen",
   ", {} more not well": ", {} weitere nicht in Ordnung",
+  "Show {} in other places": "{} an anderen Orten zeigen",
   "Order of the devices": "Reihenfolge der Geräte",
   "Alarms first": "Alarme zuerst",
   "By name": "Nach Name",
