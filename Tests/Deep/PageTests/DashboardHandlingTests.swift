@@ -15,7 +15,9 @@ import Testing
             try await browser.command("Emulation.setTimezoneOverride", ["timezoneId": "Asia/Kathmandu"])
             try await browser.open(address + "#/names")
             try await browser.wait(until: Browser.element(".more", saying: "50 left"))
-            for script in [Self.moreNames, Self.longPlace, Self.dialogs, Self.slowAction, Self.zoom, Self.words] {
+            for script in [
+                Self.moreNames, Self.header, Self.longPlace, Self.dialogs, Self.slowAction, Self.zoom, Self.words,
+            ] {
                 let wrong = try await browser.failedChecks(of: Self.helpers + script)
                 #expect(wrong == [])
             }
@@ -33,6 +35,13 @@ import Testing
         find('.more').click();
         check('earlier rows stay', first.isConnected);
         same(document.activeElement.textContent, 'd100');
+        """
+
+    private static let header = """
+        const [line, words] = [find('#freshness'), find('.freshness-text')], said = [line.dataset.state, words.textContent];
+        const height = ([state, text]) => (line.dataset.state = state, words.textContent = text, find('.top').offsetHeight);
+        same(height(['waiting', 'asking the node…']), height(['live', 'live']));
+        height(said);
         """
 
     private static let longPlace = """

@@ -28,7 +28,8 @@ import Testing
                 Self.banner, Self.deliveries, Self.urgent, Self.seriesSilence, Self.limits, Self.system, Self.changes,
                 Self.warnings,
             ] {
-                #expect(try await browser.failedChecks(of: Self.helpers + script) == [])
+                let wrong = try await browser.failedChecks(of: Self.helpers + script)
+                #expect(wrong == [])
                 #expect(try await browser.audit() == [])
             }
         }
