@@ -4,41 +4,15 @@ import { names } from "../live/names.js";
 import { element, find, say } from "../parts/dom.js";
 import { exact, isolated } from "../parts/format.js";
 import { t } from "../words/language.js";
-import { canRest, lengthText } from "./clause-words.js";
+import { canRest, lengthText, lengths, secondsOf } from "./clause-words.js";
 import { field, input, select } from "./editor.js";
 import { HoursFields } from "./hours-fields.js";
 import { boundIn } from "./limits.js";
+import { deviceText, neighbours } from "./neighbours.js";
 
 const SETTLINGS = ["5m", "10m", "20m", "30m", "1h", "2h"];
 const RESTS = ["30m", "1h", "2h", "4h", "12h", "1d"];
-/** @type {Record<string, number>} */
-const SECONDS = { s: 1, m: 60, h: 3600, d: 86400 };
 const ADVICE_BYTES_MAX = 500;
-/** A longer list would stall a phone. */
-const DEVICES_MAX = 1000;
-
-/** @param {string} length @returns {number} NaN if it is no duration */
-const secondsOf = (length) => Number.parseInt(length) * SECONDS[length.slice(-1)];
-
-/** @param {string[]} offered @param {string} [chosen] */
-const lengths = (offered, chosen = "") => [...new Set([...offered, chosen])].filter(secondsOf).sort((one, other) => secondsOf(one) - secondsOf(other)).map((one) => [one, lengthText(one)]);
-
-/** @param {DeviceContext} context @returns {string[]} the other devices, those in the nearest places first */
-function neighbours({ site, id }) {
-  const levels = names.place(id).split("/");
-  const { compare } = new Intl.Collator(undefined, { numeric: true });
-  /** @type {string[][]} */
-  const rings = [[], ...levels.map(() => [])];
-  for (const { id: other } of site.fleet.devices) {
-    const own = names.place(other).split("/");
-    const apart = levels.findIndex((level, index) => own[index] !== level);
-    if (other !== id) rings[apart < 0 ? 0 : levels.length - apart].push(other);
-  }
-  return rings.flatMap((ring) => ring.slice(0, DEVICES_MAX).sort((one, other) => compare(deviceText(one), deviceText(other)))).slice(0, DEVICES_MAX);
-}
-
-/** @param {string} id */
-const deviceText = (id) => [names.place(id), names.device(id)].filter(Boolean).map(isolated).join(" · ");
 
 export class ClauseFields {
   element;

@@ -6,6 +6,8 @@ import { t } from "../words/language.js";
 
 /** @type {Record<string, string>} */
 const TIME_UNITS = { s: "second", m: "minute", h: "hour", d: "day" };
+/** @type {Record<string, number>} */
+const SECONDS = { s: 1, m: 60, h: 3600, d: 86400 };
 /** The node's words in hours (WeekHours.swift), and those of the reader. */
 const HOUR_WORDS = new Map(Object.entries({
   mon: t("Mon"), tue: t("Tue"), wed: t("Wed"), thu: t("Thu"), fri: t("Fri"), sat: t("Sat"), sun: t("Sun"), night: "22:00-06:00", day: "06:00-22:00",
@@ -20,6 +22,12 @@ export const OPENINGS = new Map([["open", t("while its place is open")], ["close
 
 /** @param {string} length such as `10m` */
 export const lengthText = (length) => counted(Number.parseInt(length), TIME_UNITS[length.slice(-1)]);
+
+/** @param {string} length @returns {number} NaN if it is no duration */
+export const secondsOf = (length) => Number.parseInt(length) * SECONDS[length.slice(-1)];
+
+/** @param {string[]} offered @param {string} [chosen] */
+export const lengths = (offered, chosen = "") => [...new Set([...offered, chosen])].filter(secondsOf).sort((one, other) => secondsOf(one) - secondsOf(other)).map((one) => [one, lengthText(one)]);
 
 /**
  * Three or more days in a row become a range.

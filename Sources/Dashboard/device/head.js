@@ -42,7 +42,7 @@ export class DeviceHead {
     this.#retire.hidden = true;
     const note = button("note-device", t("Note"), () => this.#editor.open(noteForm({ device_id: context.id })));
     const work = button("work", t("Planned work"), () => this.#editor.open(workForm(context.id, context.site.feed.now)));
-    const derive = button("derive", t("Derived metric"), () => this.#editor.open(formulaForm(context.id, [...types].sort())));
+    const derive = button("derive", t("Derived metric"), () => this.#editor.open(formulaForm(context)));
     const replace = button("replace", t("Replace"), () => this.#editor.open(replaceForm(context.id, context.site, [...types].sort(), this.#planned, askStored)));
     this.#types = types;
     this.#acts = element("div.device-acts", {}, rename, note, this.#retire, ...more("more-device", work, replace, relearn, derive, remove));

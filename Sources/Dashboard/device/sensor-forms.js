@@ -8,6 +8,8 @@ import { exact, isolated, number, parseNumber } from "../parts/format.js";
 import { tell } from "../parts/notice.js";
 import { t } from "../words/language.js";
 import { VERBATIM, field, input, mistake, select, suggestions } from "./editor.js";
+import { neighbours } from "./neighbours.js";
+import { OperandFields, partsOf } from "./operand-fields.js";
 
 const SUGGESTED_MAX = 200;
 const MATCHED_MAX = 64;
@@ -45,9 +47,16 @@ export function replaceForm(id, site, types, planned, saved) {
   };
 }
 
+/** @param {string} id the device of the formula @param {FormulaTerm} term */
+function termText(id, term) {
+  const { device_id: owner = id, type } = partsOf(term);
+  const metric = isolated(names.metric(owner, type));
+  return owner === id ? metric : t`${metric} of ${isolated(names.distinct(owner))}`;
+}
+
 /** @param {string} id @param {Formula} formula */
 export function formulaText(id, { operation, of, scale, offset }) {
-  const inner = of.map((type) => isolated(names.metric(id, type))).join(` ${SIGNS[operation]} `) + (operation === "day_use" ? `: ${t("use since midnight")}` : "");
+  const inner = of.map((term) => termText(id, term)).join(` ${SIGNS[operation]} `) + (operation === "day_use" ? `: ${t("use since midnight")}` : "");
   const scaled = scale === 1 ? inner : `${of.length > 1 ? `(${inner})` : inner} × ${number(scale)}`;
   return offset === 0 ? scaled : `${scaled} ${offset < 0 ? "−" : "+"} ${number(Math.abs(offset))}`;
 }
@@ -59,16 +68,24 @@ function numberIn(control) {
   return value;
 }
 
-/** @param {string} id @param {string[]} types @param {string} own the derived metric to change, if it exists */
-export function formulaForm(id, types, own = "") {
-  const sent = types.filter((type) => !names.formula(id, type)).map((type) => [type, names.metric(id, type)]);
-  const old = names.formula(id, own) ?? { operation: "difference", of: sent.slice(0, 2).map(([type]) => type), scale: 1, offset: 0 };
+/** @param {DeviceContext} context @param {string} own the derived metric to change, if it exists */
+export function formulaForm(context, own = "") {
+  const { id } = context;
+  const sent = context.types().filter((type) => !names.formula(id, type)).sort();
+  const old = names.formula(id, own) ?? { operation: "difference", of: sent.slice(0, 2), scale: 1, offset: 0 };
   const name = input("type", own, { required: "", ...(own && { readonly: "" }) });
-  const [first, second] = [select("first", old.of[0], sent), select("second", old.of[1] ?? "", [["", t("nothing")], ...sent])];
+  const others = neighbours(context);
+  const first = new OperandFields(context, others, { name: "first", label: t("First metric"), term: old.of[0] ?? "" });
+  const second = new OperandFields(context, others, { name: "second", label: t("Second metric"), term: old.of[1] ?? "", isOptional: true });
   const operation = select("operation", old.operation, [["difference", t("minus")], ["sum", t("plus")], ["ratio", t("divided by")], ["day_use", t("use since midnight")]]);
   const fitOperands = () => {
-    second.disabled = operation.value === "day_use";
-    if (second.disabled) second.value = "";
+    // A day's use is that of one meter of this device.
+    const isUse = operation.value === "day_use";
+    for (const control of [first.device, second.device, second.metric]) control.disabled = isUse;
+    if (!isUse) return;
+    first.device.value = second.device.value = "";
+    first.show(first.metric.value);
+    second.show("");
   };
   operation.addEventListener("change", fitOperands);
   fitOperands();
@@ -77,12 +94,13 @@ export function formulaForm(id, types, own = "") {
   const text = t("It is computed from the next readings on, and is then judged, limited and charted like any other metric.");
   return {
     title: t("Derived metric"),
-    fields: [field(t("Name"), name), field(t("First metric"), first), field(t("Operation"), operation), field(t("Second metric"), second), field(t("Times"), scale), field(t("Plus"), offset), field(t("Unit"), unit), element("p.editor-hint", { text })],
+    fields: [field(t("Name"), name), first.element, field(t("Operation"), operation), second.element, field(t("Times"), scale), field(t("Plus"), offset), field(t("Unit"), unit), element("p.editor-hint", { text })],
     async save() {
+      const [one, other] = [first.read(), second.read()];
+      if (JSON.stringify(one) === JSON.stringify(other)) throw mistake(second.metric, t("choose two different metrics"));
       // A sum of more than two comes from the API, and keeps its further operands.
-      const of = second.value ? [first.value, second.value, ...(operation.value === "sum" ? old.of.slice(2) : [])] : [first.value];
-      if (first.value === second.value) throw mistake(second, t("choose two different metrics"));
-      const formula = { operation: second.value || second.disabled ? operation.value : "sum", of, scale: numberIn(scale), offset: numberIn(offset) };
+      const of = other ? [one, other, ...(operation.value === "sum" ? old.of.slice(2) : [])] : [one];
+      const formula = { operation: other || second.metric.disabled ? operation.value : "sum", of, scale: numberIn(scale), offset: numberIn(offset) };
       await names.setMetric(id, name.value.trim(), { formula, unit: unit.value.trim() || null });
       tell(t`${isolated(name.value.trim())} appears with the device's next reading.`);
     },

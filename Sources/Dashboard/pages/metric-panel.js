@@ -71,7 +71,7 @@ export class MetricPanel {
     const [name, unit, own] = [names.metric(id, this.#type), names.unit(id, this.#type), limits.of(this.#type)];
     const role = ROLE_NOTES[names.role(id, this.#type)];
     const formula = names.formula(id, this.#type);
-    const settings = JSON.stringify([name, unit, role, formula, names.states(id, this.#type), own, own.map((limit) => limit.while && limitText(limit, unit, this.#type, id)), isChosen, may("operate"), names.isKnown]);
+    const settings = JSON.stringify([name, unit, role, formula && formulaText(id, formula), names.states(id, this.#type), own, own.map((limit) => limit.while && limitText(limit, unit, this.#type, id)), isChosen, may("operate"), names.isKnown]);
     const valid = JSON.stringify(names.valid(id, this.#type));
     // The node marks errors by the valid range, so a new one changes the chart's data.
     if (this.#valid && valid !== this.#valid) this.chart.load();
@@ -97,10 +97,10 @@ export class MetricPanel {
     const bound = own.length === 0 && may("operate") ? proposedBound(this.#type, unit) : null;
     if (bound) {
       const text = t`Be warned days before it reaches ${bound.low ?? bound.high} %`;
-      keys.push(button("propose-limit", text, () => this.editLimit({ ...newLimit(id, this.#type), ...bound })));
+      keys.push(button("propose-limit", text, () => this.editLimit({ ...newLimit(id, this.#type), ...bound, priority: "medium" })));
     }
     if (formula) {
-      const [text, click] = [`= ${formulaText(id, formula)}`, () => this.#editor.open(formulaForm(id, this.#context.types(), this.#type))];
+      const [text, click] = [`= ${formulaText(id, formula)}`, () => this.#editor.open(formulaForm(this.#context, this.#type))];
       keys.push(may("operate") ? element("button.link", { type: "button", text, data: { act: "formula" }, on: { click } }) : element("span", { text }));
     }
     part.legend.replaceChildren(this.chart.legend, this.chart.spent, ...keys, this.chart.forecast, this.chart.errors, this.chart.learning, ...(role ? [element("span.quiet", { text: role })] : []));

@@ -35,10 +35,13 @@ type AlarmAct = { by: string; at: string; note: string };
 type Session = { signed_in: boolean; scopes?: string[]; open?: boolean; person?: string; some_places?: boolean; certificate_pin?: string };
 type Colleague = { name: string; role: string; places: string[]; state: "active" | "invited" | "expired"; invited_until: string | null; sessions: number };
 type DeviceKey = { name: string; devices: string[]; created: string };
+type OwnPhone = { name: string; topic: string; subscribe: string; qr_code: string[] };
 type ReceiverTest = { ok: boolean; status: number | null; answer: string; error: string | null };
 type DevicePatch = { name?: string | null; place?: string | null; kind?: string | null; labels?: Record<string, string | null> | null };
 type MetricPatch = { name?: string | null; unit?: string | null; role?: string; valid?: Partial<UsualRange> | null; formula?: Formula | null; holds_for?: string | null; measures?: string | null };
-type Formula = { operation: string; of: string[]; scale: number; offset: number };
+/** An object names a metric of another device. */
+type FormulaTerm = string | { device_id: string; type: string };
+type Formula = { operation: string; of: FormulaTerm[]; scale: number; offset: number };
 /** A word and the number that stands for it. */
 type State = { value: number; state: string };
 
@@ -108,6 +111,7 @@ interface Receiver {
   state: "ok" | "failing";
   source?: "settings" | "store";
   own_rules?: string[];
+  person?: string;
   fallback?: boolean;
   warnings?: string[];
   waiting: number;
