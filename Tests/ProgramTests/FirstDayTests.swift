@@ -89,9 +89,11 @@ extension Serial {
             try await walk.click(".device-link", saying: "tank-1")
             try await walk.click("button", saying: "limit")
             try await walk.see("No phone will ring", in: ".editor")
+            try await walk.see("is repeated every 30 minutes until somebody has seen it", in: ".editor")
             try await walk.browser.type("6", into: ".editor [name=high]")
             try await walk.click(".editor button", saying: "Save")
             try await walk.see("Saved", in: "#notices")
+            try await walk.see("high priority", in: ".limit-key")
         }
 
         /// - Returns: The colleague's link.

@@ -19,6 +19,7 @@ const CONVERTED_DIGITS = 4;
 const PRIORITIES = ["low", "medium", "high"];
 /** The end of a receiver's rule that admits only some priorities, or none (AlertRule.swift). */
 const PRIORITY_RULE = /(?:^|: )(?:nothing|only ((?:low|medium|high|[| ])+))$/;
+const REPEAT_RULE = /(?:^|: )repeat \w+$/;
 
 /**
  * Says what can keep an alarm of this priority from the receivers, or returns "".
@@ -35,6 +36,16 @@ function heldText(priority) {
     }
   }
   return [...holding].map(([rule, receivers]) => t`The rule “${isolated(rule)}” can hold back a ${t(priority)} alarm from ${[...receivers].join(", ")}.`).join(" ");
+}
+
+/**
+ * Says whether an alarm of this priority is repeated (docs/use/receivers.md#reminders-and-escalation).
+ * @param {string} priority
+ */
+function repeatText(priority) {
+  const usual = priority === "high" ? t("With high priority, the alarm is repeated every 30 minutes until somebody has seen it.") : t`With ${t(priority)} priority, the alarm is not repeated. Choose high if it must not be missed.`;
+  const rule = reach.receivers?.flatMap(({ rules = [] }) => rules).find((text) => REPEAT_RULE.test(text));
+  return rule ? `${usual} ${t`A rule such as “${isolated(rule)}” changes that for its receivers.`}` : usual;
 }
 
 /** @param {number} value a converted one */
@@ -94,11 +105,12 @@ export class LimitForm {
       scope: select("scope", scope, this.#scopes.map(({ value, text }) => [value, text])),
       devices: input("devices", limit.devices, { size: "14", autocapitalize: "off" }),
       hint: element("p.editor-hint"),
+      repeat: element("p.editor-hint.editor-repeat", { role: "status" }),
       held: element("p.editor-hint.editor-held", { role: "status" }),
     });
     const unit = this.#unit ? ` (${isolated(this.#unit)})` : "";
     this.fields = [field(t`Warn above${unit}`, part.high), field(t`Warn below${unit}`, part.low), field(t("When"), part.delay), field(t("Priority"), part.priority), field(t("Applies to"), part.scope), field(t("Devices"), part.devices)];
-    this.fields.push(this.#clauses.element, this.#trial.element, part.hint, part.held);
+    this.fields.push(part.repeat, this.#clauses.element, this.#trial.element, part.hint, part.held);
     if (states.length > 0) this.fields.unshift(field(t("Warn on the state"), part.state));
     if (this.#conversion) {
       // With other devices the same numbers could be in another unit.
@@ -112,10 +124,13 @@ export class LimitForm {
     part.devices.addEventListener("input", () => this.#showReach());
     this.#showReach();
     this.#try();
-    const showHeld = () => (part.held.isConnected ? say(part.held, heldText(part.priority.value)) : this.#stop());
-    part.priority.addEventListener("change", showHeld);
-    this.#stop = reach.onChange(showHeld);
-    say(part.held, heldText(limit.priority));
+    const showPriority = () => {
+      say(part.held, heldText(part.priority.value));
+      say(part.repeat, repeatText(part.priority.value));
+    };
+    part.priority.addEventListener("change", showPriority);
+    this.#stop = reach.onChange(() => (part.held.isConnected ? showPriority() : this.#stop()));
+    showPriority();
     this.remove = limit.low === null && limit.high === null && !chosen ? undefined : () => this.#remove();
   }
 

@@ -105,7 +105,7 @@ export function scopeText({ type, devices, place, kind }) {
 export function newLimit(device, type) {
   const stem = `${device}-${type}`.match(/\w+/g)?.join("-").slice(0, ID_STEM_MAX) ?? "limit";
   const id = `${stem}-${crypto.getRandomValues(new Uint32Array(1))[0].toString(36)}`;
-  return { id, type: ownType(type), devices: escaped(device), low: null, high: null, hysteresis: null, for: "1m", priority: "medium" };
+  return { id, type: ownType(type), devices: escaped(device), low: null, high: null, hysteresis: null, for: "1m", priority: "high" };
 }
 
 /**

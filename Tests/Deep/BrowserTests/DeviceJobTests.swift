@@ -104,6 +104,10 @@ extension Serial {
 
         private func limitsAreChangedAndRemoved(_ shift: Shift, _ plant: Plant) async throws {
             try await shift.click(".alarm a", saying: "Change the limit")
+            try await shift.see("With high priority, the alarm is repeated", in: ".editor-repeat")
+            try await Walk(shift.browser).look("limit", at: ".editor")
+            try await shift.choose("medium", in: ".editor [name=priority]")
+            try await shift.see("With medium priority, the alarm is not repeated", in: ".editor-repeat")
             try await shift.submit(["high": "warm"])
             try await shift.see("type a number", in: ".editor-error")
             try await shift.submit(["high": "7,5", "low": "9"])
