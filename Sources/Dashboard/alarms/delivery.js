@@ -13,6 +13,15 @@ const STATES = ["sent", "failing", "waiting", "muted", "held"];
 const NEXT_MAX = 2;
 /** The holds under which another alarm speaks for this one (Hold.swift). */
 const TOLD_OTHERWISE = /^because (its cause is told|the alarm of)/;
+/** The node words a rota's holds as rules (AlertRule.swift), but nobody has written such a rule. */
+const DUTY = /^by the rule "(off duty|next on duty) in (.*)"( until it was over)?$/;
+
+/** @param {string} name @param {string} time when the receiver's turn comes, or "" @param {string[]} found by `DUTY` */
+function dutyText(name, time, [, duty, path, isOver]) {
+  const place = isolated(path);
+  if (duty === "off duty") return t`${name}: off duty in ${place}` + (time && t` until ${time}`);
+  return time && !isOver ? t`${name}: next on duty in ${place} (${time}, if still unseen)` : t`${name}: next on duty in ${place}`;
+}
 
 /** @param {Delivery} delivery */
 function wordsOf({ receiver, state, at, detail: given = "" }) {
@@ -21,6 +30,8 @@ function wordsOf({ receiver, state, at, detail: given = "" }) {
   const time = at ? when(Date.parse(at)) : "";
   const until = time && t` until ${time}`;
   const why = detail ? `: ${isolated(detail)}` : "";
+  const duty = state === "held" && DUTY.exec(given);
+  if (duty) return dutyText(name, time, duty);
   switch (state) {
     case "sent": return [detail, t`sent to ${name}`, time].filter(Boolean).join(" ");
     case "held": return t`${name}: held${until}${detail ? ` ${isolated(detail)}` : ""}`;

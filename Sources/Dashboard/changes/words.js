@@ -8,12 +8,13 @@ import { count, exact, isolated, when } from "../parts/format.js";
 import { holidayOf, holidayText, yearly } from "../places/holidays.js";
 import { t } from "../words/language.js";
 import { fittingText, heirIn } from "./fittings.js";
+import { rotaText } from "./rota.js";
 
 const ALL_HOURS = "00:00-24:00";
 /** @type {Record<string, string>} */
 const FIELDS = {
   name: t("Name"), place: t("Place"), kind: t("Kind"), unit: t("Unit"), role: t("Role"), "role rule": t("Role"), valid: t("Valid range"), formula: t("Derived metric"),
-  "holds for": t("A value holds"), measures: t("It measures"), rule: t("Rules"), device: t("Devices"), topic: t("Topics"),
+  "holds for": t("A value holds"), measures: t("It measures"), rule: t("Rules"), device: t("Devices"), topic: t("Topics"), person: t("Belongs to"),
 };
 /** @type {Record<string, string>} */
 const KINDS = { person: t("Person"), key: t("Key"), receiver: t("Receiver"), broker: t("Broker"), link: "Modbus" };
@@ -33,7 +34,8 @@ function valueText(field, text) {
   if (field.startsWith("role")) return t(text);
   if (field === "valid") return text.split(" to ").map((end) => (end.endsWith("inf") ? "…" : exact(Number(end)))).join(t(" to "));
   if (field !== "formula") return text;
-  const [operation, scale, offset, ...operands] = text.split("\t");
+  const [operation, scale, offset, ...terms] = text.split("\t");
+  const operands = terms.map((stored) => stored.split("\n")).map(([first, type]) => (type ? t`${isolated(names.metric(first, type))} of ${isolated(names.distinct(first))}` : first));
   const term = operation === "day_use" ? `${operands[0]}: ${t("use since midnight")}` : operands.join(` ${OPERATIONS[operation]} `);
   return Number(scale) === 1 && Number(offset) === 0 ? term : `(${term}) × ${exact(Number(scale))} + ${exact(Number(offset))}`;
 }
@@ -74,7 +76,8 @@ function settingText({ kind, subject, type, old, new: now }) {
   }
   if (kind === "fallback") return difference(t("Fallback"), old?.receiver?.[0], now?.receiver?.[0]);
   const title = `${KINDS[kind] ?? kind} ${isolated(text("name") || subject)}`;
-  if (!old || !now) return now ? t`${title} was added.` : t`${title} was removed.`;
+  const owned = text("person") ? t`${title} of ${isolated(text("person"))}` : title;
+  if (!old || !now) return now ? t`${owned} was added.` : t`${owned} was removed.`;
   const changed = Object.keys(FIELDS).filter((name) => String(old[name]) !== String(now[name]));
   return changed.map((name) => difference(`${title} · ${FIELDS[name]}`, valueText(name, old[name]?.join(", ")), valueText(name, now[name]?.join(", ")))).join("\n") || t`${title} was changed.`;
 }
@@ -89,11 +92,11 @@ function calendarText({ old, new: now }) {
     was === is ? "" : difference(`${place} · ${t("Opening hours")}`, was, is),
     ...without(now?.holiday, old?.holiday).map((days) => t`${place}: the holiday ${days} was added.`),
     ...without(old?.holiday, now?.holiday).map((days) => t`${place}: the holiday ${days} was removed.`),
-  ].join("\n");
+  ].filter(Boolean).join("\n") || t`${`${place} · ${t("Calendar")}`} was changed.`;
 }
 
 /** @type {Record<string, (edit: PlantEdit<any>) => string>} */
-const WORDERS = { name: nameText, limit: limitText, fitting: fittingText, calendar: calendarText };
+const WORDERS = { name: nameText, limit: limitText, fitting: fittingText, calendar: calendarText, rota: rotaText };
 
 /** @param {PlantEdits} change @param {number} linesMax */
 export function changeText({ moved, edits, edits_total: total }, linesMax) {

@@ -22,6 +22,7 @@ const OTHERS = {
   names: async () => (await import("./names.js")).NamesPage,
   cluster: async () => (await import("./cluster.js")).ClusterPage,
   models: async () => (await import("./models.js")).ModelsPage,
+  phone: async () => (await import("../phone/page.js")).PhonePage,
   setup: async () => (await import("./setup.js")).SetupPage,
 };
 

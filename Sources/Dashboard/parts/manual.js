@@ -18,6 +18,7 @@ const PARTS = {
   names: "use/names.md",
   models: "use/models.md",
   cluster: "use/dashboard.md#system",
+  phone: "use/duty.md#your-own-phone",
   setup: "getting-started.md",
 };
 

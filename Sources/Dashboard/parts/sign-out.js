@@ -1,4 +1,4 @@
-// Who is signed in, the links that their role needs, and the button that ends the session in all tabs of this browser.
+// Who is signed in, the links to their phone and to what their role needs, and the button that ends the session in all tabs.
 
 import { signOut } from "../live/api.js";
 import { tellOtherTabs } from "../live/news.js";
@@ -20,8 +20,11 @@ export function offerSignOut(button) {
   const show = () => {
     const person = signedInPerson();
     button.hidden = !isSignedIn();
-    say(byId("who"), person);
-    byId("who").hidden = person === "";
+    const who = byId("who");
+    say(find(who, "bdi"), person);
+    who.hidden = person === "";
+    if (person && may("operate")) who.setAttribute("href", "#/phone");
+    else who.removeAttribute("href");
     mark(document.body, "named", person !== "");
     for (const scope of /** @type {const} */ (["operate", "admin"])) {
       for (const link of document.querySelectorAll(`[data-needs=${scope}]`)) link.toggleAttribute("hidden", !may(scope));

@@ -67,7 +67,7 @@ export class CalendarView {
     const round = ++this.#round;
     this.#askAt = performance.now() + ASK_EVERY_MILLISECONDS;
     try {
-      const places = await this.#ask();
+      const places = await requests.ownAndAround(this.#path);
       if (round !== this.#round) return;
       this.#places = places;
       say(this.#part.said, "");
@@ -76,11 +76,6 @@ export class CalendarView {
     } catch (error) {
       say(this.#part.said, t`Not known: ${error.message}.`);
     }
-  }
-
-  async #ask() {
-    const places = requests.around(await requests.places(), this.#path);
-    return places[0]?.path.toLowerCase() === this.#path.toLowerCase() ? places : [];
   }
 
   #show() {
@@ -153,7 +148,7 @@ export class CalendarView {
    * @param {(holidays: string[]) => string[]} change
    */
   async #change(change) {
-    const [own] = await this.#ask();
+    const [own] = await requests.ownAndAround(this.#path);
     if (!own) throw new Error(t("the place was renamed or is gone"));
     await requests.setCalendar(own.id, { holidays: change(own.holidays ?? []) });
     await this.show();

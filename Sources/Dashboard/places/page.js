@@ -1,4 +1,4 @@
-// The page of a place: its state and equipment, its limits and its calendar, with a link to its log.
+// The page of a place: its state and equipment, its limits, its calendar and its duty, with a link to its log.
 
 import { OverviewPage } from "../pages/overview.js";
 import { placeAddress } from "../parts/address.js";
@@ -6,9 +6,12 @@ import { element } from "../parts/dom.js";
 import { LimitsView } from "../limits/view.js";
 import { t } from "../words/language.js";
 import { CalendarView } from "./calendar.js";
+import { DutyView } from "./duty.js";
 import { places } from "./requests.js";
 
-const TABS = { "": t("State"), limits: t("Limits"), calendar: t("Calendar") };
+const TABS = { "": t("State"), limits: t("Limits"), calendar: t("Calendar"), duty: t("Duty") };
+/** @type {Record<string, typeof LimitsView | typeof CalendarView | typeof DutyView>} */
+const VIEWS = { limits: LimitsView, calendar: CalendarView, duty: DutyView };
 
 export class PlacePage {
   title;
@@ -25,7 +28,7 @@ export class PlacePage {
     const tab = Object.keys(TABS).find((name) => name === query.get("tab")) ?? "";
     this.title = place;
     this.#query = query;
-    this.#view = tab === "limits" ? new LimitsView(site, place) : tab === "calendar" ? new CalendarView(site, place) : new OverviewPage(site, new URLSearchParams({ ...Object.fromEntries(query), place }));
+    this.#view = tab ? new VIEWS[tab](site, place) : new OverviewPage(site, new URLSearchParams({ ...Object.fromEntries(query), place }));
     const links = Object.entries(TABS).map(([name, text]) => element("a", { href: placeAddress(place, { tab: name }), text, "aria-current": name === tab && "page" }));
     links.push(element("a", { href: `#/log?${new URLSearchParams({ place })}`, text: t("Monthly log") }));
     this.#above.append(...levels.slice(0, -1).map((text, index) => element("a", { href: placeAddress(levels.slice(0, index + 1).join("/")), dir: "auto", text })));

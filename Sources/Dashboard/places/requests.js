@@ -1,4 +1,4 @@
-// The requests about places and their calendars.
+// The requests about places and their calendars and rotas.
 
 import { json, list } from "../live/api.js";
 import { isObject } from "../live/shapes.js";
@@ -15,6 +15,18 @@ export const places = () => list("/places", isPlace);
  * @param {string} path
  */
 export const around = (all, path) => all.filter((place) => `${path}/`.toLowerCase().startsWith(`${place.path}/`.toLowerCase())).reverse();
+
+/**
+ * Asks for a place and those around it. Empty if there is no such place.
+ * @param {string} path
+ */
+export async function ownAndAround(path) {
+  const found = around(await places(), path);
+  return found[0]?.path.toLowerCase() === path.toLowerCase() ? found : [];
+}
+
+/** @param {string} id @param {{rota: Turn[], next_after?: string}} body @returns {Promise<PlantPlace & {warnings?: string[]}>} */
+export const setRota = (id, body) => json(`/places/${id}`, { method: "PATCH", body });
 
 /** @param {string} id @param {{open?: string | null, holidays?: string[]}} body @returns {Promise<PlantPlace>} */
 export const setCalendar = (id, body) => json(`/places/${id}`, { method: "PATCH", body });

@@ -7,7 +7,7 @@ import { isolated } from "../parts/format.js";
 import { confirmed, tell } from "../parts/notice.js";
 import { t } from "../words/language.js";
 import { Panel, attempt, copyBox, item } from "./panel.js";
-import { putReceiver, removeReceiver, setFallback, testReceiver } from "./requests.js";
+import { people, putReceiver, removeReceiver, setFallback, testReceiver } from "./requests.js";
 
 /** Whoever knows a topic can read its messages, so it must be hard to guess. */
 const newTopic = () => `starling-${[...crypto.getRandomValues(new Uint8Array(10))].map((byte) => byte.toString(16).padStart(2, "0")).join("")}`;
@@ -39,6 +39,19 @@ function fallbackAdvice(receivers) {
   return isNeeded ? t("Make one receiver the fallback. It then gets the high alarms that the rules give to nobody, such as those of a new place.") : "";
 }
 
+/**
+ * The choice of whose phone a receiver is. A plant without people has no such field.
+ * @param {string} saved
+ */
+async function personField(saved = "") {
+  const known = (await people().catch(() => [])).map(({ name }) => name);
+  const all = [...new Set([...known, saved])].filter(Boolean);
+  const control = select("person", saved, [["", t("nobody")], ...all.map((name) => [name, name])]);
+  const hint = element("p.editor-hint", { hidden: !saved, text: t("A person's receiver gets the alarms of their places, follows their duty, and is removed with them.") });
+  control.addEventListener("change", () => (hint.hidden = !control.value));
+  return { fields: all.length > 0 ? [field(t("Belongs to"), control), hint] : [], read: () => (control.value === saved ? undefined : control.value || null) };
+}
+
 export class ReceiversSetup {
   #panel = new Panel({ name: "receivers", title: t("Receivers"), purpose: t("The phones, mailboxes and chats that are told of alarms."), manual: "use/receivers.md#on-the-page" }, button("add", t("Add a receiver"), () => this.add()));
   element = this.#panel.element;
@@ -50,8 +63,9 @@ export class ReceiversSetup {
   }
 
   /** @param {Receiver} receiver */
-  #item({ name, form, state, last_error, rules = [], warnings = [], source, fallback }) {
+  #item({ name, form, state, last_error, rules = [], warnings = [], source, fallback, person }) {
     const facts = [
+      person ? element("span", { text: t`belongs to ${isolated(person)}` }) : null,
       element("span.quiet", { text: source === "store" ? form : t`${form}, set by the node's settings` }),
       state === "failing" ? element("span.setting-more.setting-state", { dir: "auto", text: t`failing: ${last_error}` }) : null,
       ...warnings.map((text) => element("span.setting-more.setting-doubt", { dir: "auto", text: t`The rule ${text}.` })),
@@ -75,7 +89,8 @@ export class ReceiversSetup {
     });
   }
 
-  add() {
+  async add() {
+    const person = await personField();
     const kind = select("kind", "phone", Object.entries(KINDS).map(([value, { words }]) => [value, words]));
     const [name, address, rules] = [input("name", "", { size: "10", ...VERBATIM }), input("address", "", { size: "44", ...VERBATIM }), input("rules", "", { size: "22", ...VERBATIM })];
     const hint = element("p.editor-hint");
@@ -89,12 +104,12 @@ export class ReceiversSetup {
       const [own, text] = [name.value.trim(), address.value.trim()];
       if (!/^[A-Za-z][\w-]*$/.test(own)) throw mistake(name, t("a name is a letter and then letters, digits, - or _"));
       if (freeName(own) !== own) throw mistake(name, t("a receiver has this name already"));
-      await putReceiver(own, { address: text, rules: rules.value });
+      await putReceiver(own, { address: text, rules: rules.value, person: person.read() });
       this.#showTopic(text);
       await reach.now();
       tell(t`Added ${isolated(own)}. Send a test to be sure.`);
     };
-    this.#panel.editor.open({ title: t("New receiver"), word: t("Add"), save, fields: [field(t("Kind"), kind), field(t("Name"), name), field(t("Address"), address), field(t("Rules (optional)"), rules), hint, element("p.editor-hint", { text: RULES_HINT })] });
+    this.#panel.editor.open({ title: t("New receiver"), word: t("Add"), save, fields: [field(t("Kind"), kind), field(t("Name"), name), field(t("Address"), address), field(t("Rules (optional)"), rules), hint, ...person.fields, element("p.editor-hint", { text: RULES_HINT })] });
   }
 
   /** @param {string} address */
@@ -105,12 +120,13 @@ export class ReceiversSetup {
   }
 
   /** @param {string} name */
-  #change(name) {
+  async #change(name) {
     const known = reach.receivers?.find((one) => one.name === name);
+    const person = await personField(known?.person);
     const address = input("address", "", { size: "44", ...VERBATIM, placeholder: t("as it is") });
     const rules = input("rules", known?.own_rules?.join(", ") ?? "", { size: "30", autocapitalize: "off" });
     const save = async () => {
-      await putReceiver(name, { address: address.value.trim() || undefined, rules: rules.value });
+      await putReceiver(name, { address: address.value.trim() || undefined, rules: rules.value, person: person.read() });
       this.#showTopic(address.value.trim());
       await reach.now();
     };
@@ -119,7 +135,7 @@ export class ReceiversSetup {
       await removeReceiver(name);
       await reach.now();
     };
-    this.#panel.editor.open({ title: t`Receiver ${name}`, save, remove, fields: [field(t`Rules of ${name}`, rules), field(t("New address"), address), element("p.editor-hint", { text: RULES_HINT })] });
+    this.#panel.editor.open({ title: t`Receiver ${name}`, save, remove, fields: [field(t`Rules of ${name}`, rules), field(t("New address"), address), ...person.fields, element("p.editor-hint", { text: RULES_HINT })] });
   }
 
   /** @param {string} name */

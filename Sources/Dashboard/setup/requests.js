@@ -1,6 +1,6 @@
 // The requests of the Set-up page.
 
-import { json, list, request } from "../live/api.js";
+import { json, list, query, request } from "../live/api.js";
 import { isObject } from "../live/shapes.js";
 
 /** A receiver has ten seconds to answer a test, and a mail server some more. */
@@ -15,7 +15,7 @@ const isColleague = (row) => isObject(row) && typeof row.name === "string" && Ar
 /** @param {unknown} row @returns {row is DeviceKey} */
 const isKey = (row) => isObject(row) && typeof row.name === "string" && Array.isArray(row.devices);
 
-/** @param {string} name @param {{address?: string, rules: string}} body */
+/** @param {string} name @param {{address?: string, rules: string, person?: string | null}} body */
 export const putReceiver = (name, body) => json(path("/receivers", name), { method: "PUT", body });
 /** @param {string} name */
 export const removeReceiver = (name) => remove(path("/receivers", name));
@@ -23,6 +23,11 @@ export const removeReceiver = (name) => remove(path("/receivers", name));
 export const setFallback = (receiver) => (receiver === null ? remove("/fallback") : request("/fallback", { method: "PUT", body: { receiver } }));
 /** @param {string} name @returns {Promise<ReceiverTest>} */
 export const testReceiver = (name) => json(`${path("/receivers", name)}/test`, { method: "POST", body: {}, timeout: TEST_MILLISECONDS });
+
+/** @returns {Promise<OwnPhone>} */
+export const renewPhone = () => json("/phone", { method: "PUT", body: {} });
+/** @param {string} name one of the person's own receivers @returns {Promise<ReceiverTest>} */
+export const testPhone = (name) => json(`/phone/test${query({ name })}`, { method: "POST", body: {}, timeout: TEST_MILLISECONDS });
 
 export const people = () => list("/people", isColleague);
 /** @param {string} name @param {string} role @param {string} places @returns {Promise<Invitation>} */

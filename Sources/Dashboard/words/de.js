@@ -3,6 +3,7 @@
 import { alarms } from "./de/alarms.js";
 import { changes } from "./de/changes.js";
 import { devices } from "./de/devices.js";
+import { duty } from "./de/duty.js";
 import { exploring } from "./de/exploring.js";
 import { findings } from "./de/findings.js";
 import { files } from "./de/import.js";
@@ -15,4 +16,4 @@ import { system } from "./de/system.js";
 import { terms } from "./de/terms.js";
 
 /** @type {Record<string, string>} */
-export const german = { ...alarms, ...changes, ...devices, ...exploring, ...findings, ...files, ...limits, ...modbus, ...pages, ...places, ...setup, ...system, ...terms };
+export const german = { ...alarms, ...changes, ...devices, ...duty, ...exploring, ...findings, ...files, ...limits, ...modbus, ...pages, ...places, ...setup, ...system, ...terms };

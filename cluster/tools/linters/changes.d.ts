@@ -1,6 +1,9 @@
 // The answers about places and changes.
 
-type PlantPlace = { id: string; path: string; name: string; parent: string | null; devices: number; former_paths?: string[]; open?: string | null; holidays?: string[] };
+/** A swap has `from` and `until`. The first of `who` is on duty. */
+type Turn = { who: string[]; hours?: string | null; from?: string | null; until?: string | null };
+type PlantRota = { rota?: Turn[]; next_after?: string; on_duty?: string[] };
+type PlantPlace = PlantRota & { id: string; path: string; name: string; parent: string | null; devices: number; former_paths?: string[]; open?: string | null; holidays?: string[] };
 /** `text` is the node's, and the days are like `2027-12-24`. */
 type Holiday = Record<"text" | "first" | "last" | "name", string>;
 type PlantEdit<Value> = { kind: string; subject: string; type?: string; field?: string; old: Value | null; new: Value | null };
