@@ -13,7 +13,10 @@ import Testing
 
     @Test func onlyFaultsRing() throws {
         let (seeds, days) = (Depth.seeds(quick: 2, deep: 2), Depth.choose(quick: 3, deep: 30))
-        for seed in seeds { #expect(try Self.live(days: days, seed: seed) == [], "seed \(seed)") }
+        for seed in seeds {
+            let wrong = try Self.live(days: days, seed: seed)
+            #expect(wrong == [], "seed \(seed)")
+        }
     }
 
     @Test func aLimitWithoutItsClausesIsFound() throws {
