@@ -158,8 +158,8 @@ extension Serial {
             try await shift.see("phone-carl: next on duty in North (", in: ".alarm-delivery")
             try await Walk(shift.browser).look("next-on-duty")
             let id = try #require(try root.ask("GET", "/places").text.firstMatch(of: /"id":"([^"]+)"/)).1
-            let later = #"{"who":["Carl"],"from":"2900-01-01T00:00:00Z","until":"2900-01-02T00:00:00Z"}"#
-            try root.must("PATCH", "/places/\(id)", #"{"rota":[{"who":["Ben"]},\#(later)]}"#)
+            let swap = #"{"who":["Ben"],"from":"2001-01-01T00:00:00Z","until":"2900-01-01T00:00:00Z"}"#
+            try root.must("PATCH", "/places/\(id)", #"{"rota":[{"who":["Carl"]},\#(swap)]}"#)
             try await shift.see("phone-carl: off duty in North until 1 Jan 2900", in: ".alarm-delivery")
         }
 
