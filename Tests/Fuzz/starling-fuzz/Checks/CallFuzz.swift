@@ -54,6 +54,7 @@ enum CallFuzz: FuzzCheck {
         { check(RetractionCall.self, $0) },
         { check(ConditionCall.self, $0) },
         { check(ConditionReply.self, $0) },
+        { check(CueReply.self, $0) },
     ]
 
     static func run(_ bytes: UnsafeRawBufferPointer) {

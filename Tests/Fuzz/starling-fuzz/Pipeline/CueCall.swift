@@ -1,0 +1,1 @@
+../../../../Sources/Pipeline/Calls/CueCall.swift
