@@ -36,6 +36,17 @@ struct LimitWatch: Hashable, Sendable {
     /// Whether the value is beyond a limit, even if that does not apply now.
     var isBeyond: Bool { isBreached || _dormant.hasValue }
 
+    /// Whether the value with this verdict has been reported as a fault, and its limit has begun to rest since. Its alarm is
+    /// then over, so a second record of that reading would ring again.
+    func rests(after verdict: Verdict) -> Bool {
+        _dormant.hasValue && !isBreached && verdict.result == .anomaly && verdict.priority != nil
+    }
+
+    /// The time from which stored readings may show a fault that nobody has heard of, given that of the newest.
+    func untold(from time: Instant, _ verdict: Verdict) -> Instant {
+        time.advanced(byMicroseconds: rests(after: verdict) ? 1 : 0)
+    }
+
     /// A limit that has been broken for longer than its `for`.
     struct Broken: Hashable, Sendable {
         let limit: AlarmLimit

@@ -63,12 +63,6 @@ extension SeriesState {
         return isAwaited ? index.limits(of: series).first?.model : nil
     }
 
-    /// Whether the newest value has been reported as a fault, and its limit has begun to rest since. Its alarm is then over, so
-    /// a second record of that reading would ring again.
-    var restsAfterAlarm: Bool {
-        verdict.result == .anomaly && !limits.isBreached && limits.isBeyond && verdict.priority != nil
-    }
-
     /// Checks the reading that becomes the newest. Call it before the state takes that reading.
     /// - Parameter held: The value that has held until this reading.
     mutating func check(
@@ -87,12 +81,12 @@ extension SeriesState {
         if !known.isEmpty { followTrend(reading, known) }
         if !known.isEmpty, !reading.isHistory { suspectGap(before: reading) }
         guard !known.isEmpty || limits.isBeyond else { return nil }
-        let (before, wasTold) = (limits, restsAfterAlarm)
+        let before = limits
         var broken = limits.take(reading.value, at: reading.time, until: reading.time, known, usual: usual)
         // History raises no alarm, so what it broke is news with the first live reading.
         if verdict.isLate { broken?.isNew = true }
         guard !reading.isHistory else { return broken }
-        if let time, !verdict.isLate, before.isBeyond, !wasTold,
+        if let time, !verdict.isLate, before.isBeyond, !before.rests(after: verdict),
             let fault = fault(holding: held, from: time, until: reading.time, in: series, before, known),
             broken.map({ $0.limit.priority < fault.finding.priority ?? .low }) ?? true
         {

@@ -31,8 +31,7 @@ extension SeriesState {
         let leapt = vigil?.timeBeforeStep.flatMap {
             time < $0 && $0 < reading.time ? $0.advanced(byMicroseconds: 1) : nil
         }
-        let from = leapt ?? time.advanced(byMicroseconds: restsAfterAlarm ? 1 : 0)
-        suspect(from: from, restsAfterAlarm ? LimitWatch() : limits, through: reading.time, isMissed: isAwaited)
+        suspect(from: leapt ?? limits.untold(from: time, verdict), limits, through: reading.time, isMissed: isAwaited)
     }
 
     /// Notes the span around a late reading that breaks a limit. Only the store knows its neighbours.
