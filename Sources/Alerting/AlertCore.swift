@@ -98,6 +98,13 @@ package struct AlertCore: Hashable, Sendable {
             .union(book.incidents.all.values.filter { !$0.isOver }.flatMap(\.alert.members.keys))
     }
 
+    /// The ids of the receivers whose last word on an alarm is a start that nobody has seen.
+    package func unseenTargets(at time: Instant) -> Set<String> {
+        let alerts = book.lines.all.filter { $0.fate == .told }.map(\.alert) + book.incidents.all.values.map(\.alert)
+        let unseen = alerts.filter { book.context.alarm(of: $0).acknowledgement(at: time) == nil }
+        return Set(unseen.flatMap { messenger.outbox.conversations[$0.id].filter(\.value.isOpen).keys })
+    }
+
     /// - Parameter round: Counts the questions.
     package func peerAlarms(of kind: PeerGroup.Kind, round: Int = 0) -> [PeerAlarm] {
         let active = book.lines.entries(of: PeerSource([], of: kind).strand).filter { !$0.isOver }

@@ -54,6 +54,26 @@ package struct AlertSettings: Hashable, Sendable {
         }
     }
 
+    /// Whether the alarm is Starling's own, whose words may name any device, and the receiver's person sees only some places.
+    package func conceals(_ alert: Alert, from target: AlertTarget) -> Bool {
+        alert.episode.kind == .system && audience.phonesOfReaders.contains(target.name)
+    }
+
+    /// As much of an alarm as a receiver may learn, and its devices in it.
+    func shown(_ alert: Alert, to target: AlertTarget, names: NameCatalogue) -> (alert: Alert, members: Set<DeviceID>) {
+        guard !conceals(alert, from: target) else {
+            var bare = alert
+            bare.episode.finding =
+                Trouble(
+                    .protection, .low,
+                    "Starling needs an administrator, and none has a phone that takes this alarm. Tell one"
+                ).finding
+            return (bare, [])
+        }
+        let own = part(of: alert, for: target, names: names)
+        return (own.count < alert.members.count ? alert.part(naming: own.sorted()) : alert, Set(own))
+    }
+
     /// One of the alarm's devices for each way in which the rules treat them, or only nil if the devices are unknown.
     func distinctDevices(of alarm: Alarm, names: NameCatalogue) -> [DeviceID?] {
         guard !alarm.alert.episode.kind.isOfDevice else { return [alarm.alert.episode.series.device] }

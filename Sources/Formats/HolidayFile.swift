@@ -61,7 +61,7 @@ package struct HolidayFile {
             }
         }
         return lines.map {
-            String(decoding: $0.dropLast($0.reversed().prefix { $0 == 32 || $0 == 9 }.count), as: UTF8.self)
+            $0.dropLast($0.reversed().prefix { $0 == 32 || $0 == 9 }.count).withUnsafeBufferPointer(TableEncoding.text)
         }
     }
 

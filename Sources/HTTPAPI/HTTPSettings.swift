@@ -31,8 +31,6 @@ package struct HTTPSettings: Sendable {
     /// For how many microseconds readings are kept. Nil means for ever.
     package var retention: Int64?
     package var signOnProxy: SignOnProxy?
-    /// The address that people open, for invitations. Nil takes the one that the request came to.
-    package var publicURL: String?
     /// The TLS certificate, or nil for plain HTTP.
     package var certificates: Certificates?
     /// Origins whose pages may call this node; `*` for all.

@@ -34,7 +34,7 @@ enum RouteTable {
         Row("/v1/metrics", for: .otlp, .readings),
         Row("/ingest/ttn", for: .webhooks, .readings),
         Row("/ingest/chirpstack", for: .webhooks, .readings),
-        Row("/ingest/ecowitt", for: .webhooks, .readings),
+        Row("/ingest/ecowitt", for: .webhooks, as: .withoutTLS, .readings),
         Row("/ingest/json", for: .webhooks, .readings),
     ]
 
@@ -108,6 +108,7 @@ enum RouteTable {
             "/changes", .on(.get, .read) { ChangeRoutes(handlers: $0).list },
             .edit(.plant, .post, .operate) { PostChange(handlers: $0).answer }),
         Row("/changes/{id}/undo", .edit(.plant, .post, .operate) { ChangeRoutes(handlers: $0).undo }),
+        Row("/due", .on(.get, .read) { GetDue(handlers: $0).answer }),
         Row("/report", .on(.get, .read) { LogRoutes(handlers: $0).get }),
         Row("/report/sign", .on(.post, .operate) { LogRoutes(handlers: $0).sign }),
         Row("/history/strike", .on(.get, .read, Handlers.getStrikes), .on(.post, .operate, Handlers.postStrike)),
@@ -133,6 +134,9 @@ enum RouteTable {
         Row(
             "/broker", .on(.get, .admin, Handlers.getBroker), .edit(.setup, .put, .admin, Handlers.putBroker),
             .edit(.setup, .delete, .admin, Handlers.deleteBroker)),
+        Row(
+            "/settings", .on(.get, .admin) { SettingRoutes(handlers: $0).get },
+            .edit(.setup, .patch, .admin) { SettingRoutes(handlers: $0).patch }),
         Row("/broker/test", .on(.post, .admin, Handlers.postBrokerTest)),
         Row(
             "/modbus/links", .on(.get, .admin, Handlers.getModbusLinks),

@@ -99,6 +99,7 @@ package struct AlertMessage: Sendable {
     var pushTitle: String {
         guard kind == "anomaly" || kind == "silence" else { return title }
         let subject = heading + ": " + device + (self["place"].map { ", \($0)" } ?? "")
+        if isDue, end == nil { return "\(subject): \(words)" }
         guard isOnMetric else { return subject }
         let reading = body["present"] ?? body
         guard end == nil, !isSilence, case .number(let number) = reading["value"],
@@ -150,6 +151,7 @@ package struct AlertMessage: Sendable {
             return say("\(subject) has not come back. Starling now takes its behaviour as usual, which ends the alarm.")
                 + also
         }
+        if isDue { return say("\(subject): this is no longer due.") }
         if finding["kind"]?.text == Finding.Kind.forecast.rawValue {
             return say("\(subject) is no longer forecast to reach its limit. This ends only that forecast.")
         }
@@ -198,7 +200,10 @@ package struct AlertMessage: Sendable {
     private var incident: String { String(words.prefix { $0 != ":" }) }
     private var isSilence: Bool { kind == "silence" || (kind == "fleet" && self["model"] == "none") }
 
+    private var isDue: Bool { finding["kind"]?.text == Finding.Kind.due.rawValue }
+
     private var isOnMetric: Bool {
+        if isDue { return false }
         if kind == "silence" { return finding["of_series"] == .boolean(true) }
         return kind == "anomaly" && self["model"]?.hasPrefix("device-watch@") != true
     }

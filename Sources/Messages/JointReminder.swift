@@ -24,7 +24,7 @@ enum JointReminder {
         var (lines, link) = ([first.sentence.cut(toBytes: lineBytesMax)], first.acknowledgeLink)
         for message in messages.dropFirst() {
             let line = message.sentence.cut(toBytes: lineBytesMax)
-            let token = message.acknowledgeLink?.split(separator: "/").last.map { "~\($0)" } ?? ""
+            let token = message.acknowledgeLink?.split { $0 == "/" || $0 == "=" }.last.map { "~\($0)" } ?? ""
             let textBytes = (lines + [line]).joined(separator: "\n").utf8.count
             let linkBytes = (link?.utf8.count ?? 0) + token.utf8.count
             guard textBytes <= room.textBytesMax, linkBytes <= room.linkBytesMax, textBytes + linkBytes <= room.bytesMax

@@ -32,6 +32,8 @@ package struct ReceiverAddress: Hashable, Sendable, CustomStringConvertible, Cus
     /// Scheme, host and port.
     package private(set) var label = ""
     package private(set) var secrets = ReceiverSecrets()
+    /// Whether the button of ntfy posts to a `ReplyTopic`; nil unless the address says so.
+    private(set) var replies: Bool?
 
     /// The labels of Alertmanager that identify an alarm. An address cannot set them.
     private static let ownLabels = ["alertname", "alarm", "device", "type"]
@@ -120,6 +122,12 @@ package struct ReceiverAddress: Hashable, Sendable, CustomStringConvertible, Cus
             throw AddressFault("ntfy+https://ntfy.sh/TOPIC, with a topic of up to 64 letters, digits, - and _")
         }
         url.percentEncodedPath = "/" + parts.map { $0 + "/" }.joined()
+        if let items = url.percentEncodedQueryItems, let way = items.last(where: { $0.name == "seen" }) {
+            replies = ["reply": true, "direct": false][way.value ?? ""]
+            guard replies != nil else { throw AddressFault("seen=reply or seen=direct") }
+            let rest = items.filter { $0.name != "seen" }
+            url.percentEncodedQueryItems = rest.isEmpty ? nil : rest
+        }
         form = .ntfy(topic: String(topic))
         try aim(at: url)
     }

@@ -42,8 +42,9 @@ struct LateJoin: Sendable {
             if !names().formulas.isEmpty { await book.readStore() }
             let refitted = JointRows.refitted(
                 since: exchange(&fitted, with: names()), in: fitted, at: deriver.receipt())
-            let own = await scoring.whenLocal { Deriving.own(refitted, on: $0) }
-            await book.add(LateRows(outdated: own ?? [:]))
+            if !refitted.isEmpty, let own = await scoring.whenLocal({ Deriving.own(refitted, on: $0) }) {
+                await book.add(LateRows(outdated: own))
+            }
             let undone = await derive(book.take(), seams)
             // A stop may have kept rows out of the log.
             if !Task.isCancelled { await book.finish(leaving: undone) }

@@ -205,6 +205,8 @@ package final class Node: Service, SourceNode {
             standing: standing, store: store, desk: desk, plantKeeper: plantKeeper, audience: drivers.audience,
             errands: drivers.errands, board: drivers.board, care: care, feed: feed, flockStatus: flockStatus,
             comparisons: comparisons, situation: drivers.situation, bulletins: bulletins, deliveries: deliveryRole,
+            dues: DueWatch(node: self, standing: standing, plantKeeper: plantKeeper),
+            replies: ReplyReader(node: self, standing: standing, telling: deliveryRole.telling, logger: logger),
             logger: logger)
         let protection = ProtectionWatch(
             standing: standing, store: store, desk: desk, plantKeeper: plantKeeper, audience: drivers.audience,

@@ -69,17 +69,30 @@ package struct PlantState: Sendable {
         pastMutes = (pastMutes + ended).filter { $0.isInForce(at: oldest) }.suffix(PlantCopy.changesMax)
     }
 
-    /// What planned work holds back at this time.
-    package func shelvings(at time: Instant) -> [Shelving] {
-        work.recent(at: time).filter { $0.withdrawal == nil && $0.span.contains(time) }.sorted { $0.id < $1.id }
-            .shelvings(
-                at: time, names)
+    /// What planned and recurring work holds back at this time.
+    package func shelvings(at time: Instant, on clock: LocalClock) -> [Shelving] {
+        allWork(touching: time...time, on: clock).filter { $0.withdrawal == nil && $0.span.contains(time) }
+            .sorted { $0.id < $1.id }.flatMap(shelvings)
     }
 
     /// What past work has held back. Its readings may still be on their way.
-    package func shelvings(endedIn span: ClosedRange<Instant>) -> [Shelving] {
-        work.recent(at: span.lowerBound).filter { span.contains($0.span.upperBound) }.flatMap {
-            [$0].shelvings(at: $0.span.lowerBound, names)
+    package func shelvings(endedIn span: ClosedRange<Instant>, on clock: LocalClock) -> [Shelving] {
+        allWork(touching: span, on: clock).filter { span.contains($0.span.upperBound) }.flatMap(shelvings)
+    }
+
+    /// It may have further entries.
+    private func allWork(touching span: ClosedRange<Instant>, on clock: LocalClock) -> [JournalEntry] {
+        let calendars = limitIndex.calendars
+        return work.recent(at: span.lowerBound)
+            + calendars.filter { !$1.work.isEmpty }.flatMap { $1.work(touching: span, calendars.around($0), on: clock) }
+    }
+
+    private func shelvings(of work: JournalEntry) -> [Shelving] {
+        let devices =
+            work.device.map { names.fittings.holders(of: $0, namedAt: work.remark.at).map(\.device) }
+            ?? work.place.map { census.devices(in: Place($0)).sorted() } ?? []
+        return devices.map {
+            Shelving(device: $0, since: work.span.lowerBound, until: work.span.upperBound, remark: work.remark)
         }
     }
 

@@ -90,7 +90,7 @@ package struct Addenda: Sendable {
         }
         let all = [
             lists.corrections, lists.list(say("The days"), [say("Series"), say("Day")] + titles, rows),
-            lists.alarms(rest.alarms, titled: say("Alarms")), lists.notesAndWork,
+            lists.alarms(rest.alarms, titled: say("Alarms")), lists.notesAndWork(),
         ]
         return all.filter { !$0.rows.isEmpty }.map {
             Document.Table(say("Addendum: \($0.title)"), $0.headings, $0.rows)

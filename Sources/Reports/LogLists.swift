@@ -227,19 +227,50 @@ struct LogLists {
         case .valid: say("Valid range")
         case .holdsFor: say("A value holds for")
         case .measures: say("Measures")
+        case .calibrated: say("Calibrated")
+        case .calibrationDue: say("Due")
         default: say("Unit")
         }
     }
 
-    var notesAndWork: Document.Table {
+    /// - Parameter isBrief: Whether all times of one recurring work share a row.
+    func notesAndWork(isBrief: Bool = false) -> Document.Table {
         let listed = Set(report.alarms.map(\.id.address))
-        let rows = report.entries.filter { $0.kind == .work || ($0.kind == .note && !listed.contains($0.link ?? "")) }
-            .map {
-                [
-                    text(of: $0.span), $0.place ?? name(of: $0.device, $0.metric),
-                    $0.kind == .work ? say("Planned work: \(signed($0))") : signed($0),
-                ]
-            }
+        let all = report.entries.filter { $0.kind == .work || ($0.kind == .note && !listed.contains($0.link ?? "")) }
+        let joined = Dictionary(grouping: all.filter { isBrief && $0.isRecurring }) { [$0.link, signed($0)] }
+        var rows = all.filter { !isBrief || !$0.isRecurring }.map {
+            [
+                text(of: $0.span), $0.place ?? name(of: $0.device, $0.metric),
+                $0.kind == .work ? say("Planned work: \(signed($0))") : signed($0),
+            ]
+        }
+        rows += joined.values.sorted { ($0[0].span.lowerBound, $0[0].id) < ($1[0].span.lowerBound, $1[0].id) }.map {
+            let length = SpanText(microseconds: TimeSpans($0.map(\.span)).length)
+            return [
+                text(of: $0[0].span.joined(with: $0[$0.count - 1].span)), $0[0].place ?? "",
+                say("Recurring work (\($0.count)×, \(length)): \(signed($0[0]))"),
+            ]
+        }
         return list(say("Notes and planned work"), [say("Time"), say("About"), say("Note")], rows)
     }
+
+    /// One row for the sensors that have the same dates; none if no sensor has any.
+    var calibrations: [Document.Table] {
+        let dated = Dictionary(grouping: report.series.filter { $0.names.calibration != [nil, nil] }) { line in
+            let last = min(line.log.range.upperBound.advanced(byMicroseconds: -1), report.made)
+            let isOverdue = line.names.text(.calibrationDue).map { $0 < clock.date(of: last) } == true
+            return line.names.calibration.map { $0 ?? "" } + [isOverdue ? say("overdue") : ""]
+        }
+        let rows = dated.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map { dates, lines in
+            var known: Set<DeviceID> = []
+            let own = lines.filter { known.insert($0.series.device).inserted }
+            return [own.map { $0.names.title(of: $0.series.device, nil) }.joined(separator: "; ")] + dates
+        }
+        let headings = [say("Sensors"), say("Calibrated"), say("Due"), say("Note")]
+        return rows.isEmpty ? [] : [list(say("Calibration"), headings, rows)]
+    }
+}
+
+extension DeviceNames {
+    fileprivate var calibration: [String?] { [text(.calibrated), text(.calibrationDue)] }
 }

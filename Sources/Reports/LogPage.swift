@@ -34,7 +34,7 @@ struct LogPage {
         let signature = Document.Table(
             "", [say("Checked by"), say("Date"), say("Signature")], [[.blank, .blank, .blank]])
         return [highlights] + [further, rests].filter { !$0.rows.isEmpty } + [gaps, lists.corrections, signature]
-            + [otherAlarms, lists.notesAndWork] + grids
+            + [otherAlarms, lists.notesAndWork(isBrief: true)] + lists.calibrations + grids
     }
 
     private func length(_ microseconds: Int64) -> String {

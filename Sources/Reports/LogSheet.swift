@@ -13,9 +13,9 @@ struct LogSheet {
 
     var tables: [Document.Table] {
         [
-            days, gaps, lists.alarms(report.alarms, titled: say("Alarms")), lists.corrections, lists.notesAndWork,
+            days, gaps, lists.alarms(report.alarms, titled: say("Alarms")), lists.corrections, lists.notesAndWork(),
             excursions,
-        ] + [rests].filter { !$0.rows.isEmpty }
+        ] + [rests].filter { !$0.rows.isEmpty } + lists.calibrations
     }
 
     private var days: Document.Table {

@@ -146,7 +146,7 @@ package struct ReportWriter: Sendable {
         // The entries of other places must not use up the rows.
         (asked.limit, asked.withWithdrawn) = (JournalEntry.countMax, true)
         let listed = Set(report.alarms.map(\.id.address))
-        let all = try await source.journal(asked)
+        let all = try await source.journal(asked).filter { !$0.isRecurring || $0.span.lowerBound < report.made }
         let entries = all.reversed().compactMap { listed.contains($0.link ?? "") ? $0 : scope.shown($0) }.withoutCopies
         // The spans that a source has noted give way to all other entries.
         var excess = entries.count - Report.rowsMax

@@ -2,8 +2,8 @@ import Gate
 import Ports
 package import Telemetry
 
-/// What administrators have set up on the page: people, keys for devices, receivers, the broker and Modbus links. It
-/// holds no secret in the clear.
+/// What administrators have set up on the page: people, keys for devices, receivers, the broker, Modbus links and some
+/// settings. It holds no secret in the clear.
 package struct Setup: Hashable, Sendable {
     /// A key that senders use.
     package struct DeviceKey: Hashable, Sendable {
@@ -24,6 +24,16 @@ package struct Setup: Hashable, Sendable {
     package struct Broker: Hashable, Sendable {
         var address: SealedText
         package let topics: [String]
+    }
+
+    /// A `PageSetting`. It has a text, or a secret one.
+    struct Choice: Hashable, Sendable {
+        let setting: PageSetting
+        var text: String?
+        var sealed: SealedText?
+
+        /// No receiver can have this name.
+        var owner: String { "setting " + setting.rawValue }
     }
 
     /// See `ModbusEntry`.
@@ -67,6 +77,7 @@ package struct Setup: Hashable, Sendable {
     package var receivers: [Receiver] = []
     package var broker: Broker?
     var links: [Link] = []
+    var choices: [Choice] = []
 
     package init() {}
 

@@ -24,13 +24,16 @@ extension SetupBook {
 
     /// Hands the addresses to the parts of the node that call them, and notes which cannot be used.
     func useSecrets(of setup: Setup) {
+        // A mailbox needs the mail server.
+        PageSettings(self).use(setup)
         let (troubles, brokerTrouble) = (useReceivers(of: setup), useBroker(of: setup))
         state.withLock { ($0.troubles, $0.brokerTrouble) = (troubles, brokerTrouble) }
     }
 
     /// Seals the addresses for this node's new keys too, so that the old ones can go.
     func completeSeals() async throws(SetupError) {
-        let hasSecrets = !entries(of: setup).isEmpty || brokerEntry(of: setup) != nil
+        let hasSecrets =
+            !entries(of: setup).isEmpty || brokerEntry(of: setup) != nil || setup.choices.contains { $0.sealed != nil }
         guard hasSecrets, let keys = try? keys.keys(.sealing) else { return }
         try await change(by: nil) { setup throws(SetupError) in
             let addresses = Dictionary(entries(of: setup).map { ($0.name, $0.address) }) { first, _ in first }
@@ -40,6 +43,12 @@ extension SetupBook {
             }
             if let entry = brokerEntry(of: setup) {
                 try? setup.broker?.address.add(entry.address, of: Self.brokerOwner, keys: keys)
+            }
+            let texts = PageSettings(self).texts(of: setup)
+            for (index, one) in setup.choices.enumerated() {
+                if let text = texts[one.setting] {
+                    try? setup.choices[index].sealed?.add(text, of: one.owner, keys: keys)
+                }
             }
             return nil
         }
@@ -57,10 +66,17 @@ extension SetupBook: TroubleSource {
                 .broker, .high, after: Self.patience, haltsWork: true,
                 "The MQTT broker is not read, so its devices are not watched: \($0)")
         }
-        return receiverTroubles.sorted(by: <).map { name, reason in
+        let unused = PageSettings(self).troubles.map { ($0.rawValue, $1) }.sorted(by: <).map { name, reason in
             Trouble(
-                .receiver, of: name, .high, after: Self.patience, haltsWork: true,
-                "The receiver \(name) does not get its alarms: \(reason)")
-        } + [unread].compactMap(\.self)
+                name == PageSetting.backupDirectory.rawValue ? .backup : .receiver, of: "setting " + name, .medium,
+                after: Self.patience,
+                "The setting \(name) of the Set-up page is not in force: \(reason)")
+        }
+        return unused
+            + receiverTroubles.sorted(by: <).map { name, reason in
+                Trouble(
+                    .receiver, of: name, .high, after: Self.patience, haltsWork: true,
+                    "The receiver \(name) does not get its alarms: \(reason)")
+            } + [unread].compactMap(\.self)
     }
 }

@@ -14,6 +14,7 @@ package final class SetupBook: Grants, Service, CustomStringConvertible {
         /// Why receivers cannot be used, by their names.
         var troubles: [String: String] = [:]
         var brokerTrouble: String?
+        var settingTroubles: [PageSetting: String] = [:]
         var brake = GuessBrake()
         var hashingCount = 0
     }
@@ -30,6 +31,7 @@ package final class SetupBook: Grants, Service, CustomStringConvertible {
     let hashing = SerialQueue("passwords")
     package let receivers: any ReceiverControl
     package let broker: any BrokerControl
+    package let settings: any SettingControl
     private let plant: any PlantService
 
     package var description: String { "set-up" }
@@ -37,14 +39,17 @@ package final class SetupBook: Grants, Service, CustomStringConvertible {
     /// - Parameter removedPath: The file in which removed receivers outlast a restart.
     package init(
         plant: any PlantService, receivers: any ReceiverControl, broker: any BrokerControl, keys: SetupKeys,
-        removedPath: String? = nil, ofFlags: [ReceiverEntry] = []
+        settings: any SettingControl = FixedSettings(), removedPath: String? = nil, ofFlags: [ReceiverEntry] = []
     ) {
         var former = RemovedReceivers(path: removedPath, ofFlags: ofFlags)
         former.start(with: keys, at: SystemClock().instant)
         removed = Mutex(former)
         (self.plant, self.receivers, self.broker, self.keys) = (plant, receivers, broker, keys)
+        self.settings = settings
         plant.observe { [weak self] plant, kinds in
-            if kinds?.contains(where: { SetupKind(rawValue: $0) != nil }) ?? true { self?.use(Setup(plant)) }
+            if kinds?.contains(where: { SetupKind(rawValue: $0) != nil || $0 == Setup.Choice.kind }) ?? true {
+                self?.use(Setup(plant))
+            }
         }
     }
 
@@ -78,6 +83,9 @@ package final class SetupBook: Grants, Service, CustomStringConvertible {
                 let old = Setup(draft.plant)
                 var new = old
                 draft.reason = try change(&new) ?? ""
+                guard !draft.hasOlderNodes || author == nil || new.choices == old.choices else {
+                    throw PlantRefusal.conflict("nodes of 0.3 take no settings from the page: upgrade all nodes first")
+                }
                 new.write(over: old, into: &draft)
                 draft.isVouchedFor = isOwn
             }
@@ -99,7 +107,8 @@ package final class SetupBook: Grants, Service, CustomStringConvertible {
     /// Somebody may have put a missing key file back, or the address of a removed receiver may have expired.
     private func retrySecrets() async {
         let isStale = removed.withLock { $0.isStale(at: clock.instant) }
-        guard isStale || !receiverTroubles.isEmpty || brokerTrouble != nil else { return }
+        let hasTroubles = !receiverTroubles.isEmpty || brokerTrouble != nil || !PageSettings(self).troubles.isEmpty
+        guard isStale || hasTroubles else { return }
         await taking.run { [self] in useSecrets(of: setup) }
     }
 

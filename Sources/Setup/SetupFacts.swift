@@ -8,7 +8,7 @@ extension Setup {
     package init(_ plant: PlantState) {
         self.init()
         (people, keys, receivers) = (plant.all(Person.self), plant.all(DeviceKey.self), plant.all(Receiver.self))
-        (broker, links) = (plant.all(Broker.self).first, plant.all(Link.self))
+        (broker, links, choices) = (plant.all(Broker.self).first, plant.all(Link.self), plant.all(Choice.self))
     }
 
     /// Edits only what differs from `old`, so that the rest keeps the members of later releases.
@@ -21,6 +21,7 @@ extension Setup {
         write(\.keys)
         write(\.receivers)
         write(\.links)
+        write(\.choices)
         write { [$0.broker].compactMap(\.self) }
         if self != old, draft.plant[.origin].isRemoved { draft.set([.origin: FactValue([("id", UUID().uuidString)])]) }
     }
@@ -103,6 +104,19 @@ extension Setup.Link: PlantSetting {
     init?(_ key: FactKey, _ value: FactValue) {
         guard let map = value["map"] else { return nil }
         self.init(address: key.subject, map: map)
+    }
+}
+
+extension Setup.Choice: PlantSetting {
+    /// It is no `SetupKind`, because release 0.3 rewrites all of those.
+    static let kind = "setting"
+
+    var key: FactKey { FactKey(Self.kind, setting.rawValue) }
+    var factValue: FactValue { sealed.map { FactValue([], secret: ["text": $0]) } ?? FactValue([("text", text)]) }
+
+    init?(_ key: FactKey, _ value: FactValue) {
+        guard let setting = PageSetting(rawValue: key.subject) else { return nil }
+        self.init(setting: setting, text: value["text"], sealed: value.opened("text"))
     }
 }
 

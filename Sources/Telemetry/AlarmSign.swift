@@ -21,6 +21,8 @@ package enum AlarmSign: String, Sendable, CaseIterable {
     case limit
     /// A series is heading for its limit.
     case forecast
+    /// A calibration or a service is due, or will soon be.
+    case due
     /// Starling itself is in trouble.
     case system
 }

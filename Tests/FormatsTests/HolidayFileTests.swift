@@ -26,6 +26,12 @@ struct HolidayFileTests {
         #expect(read?.holidays.map(\.text) == days && read?.skipped == [])
     }
 
+    @Test func aNameMayBeInWindows1252() {
+        let head = "BEGIN:VCALENDAR\nBEGIN:VEVENT\nDTSTART;VALUE=DATE:20270815\nSUMMARY:Mari"
+        let bytes = Array(head.utf8) + [0xE4] + Array("\nEND:VEVENT\nEND:VCALENDAR\n".utf8)
+        #expect(HolidayFile(bytes, at: now)?.holidays.map(\.name) == ["Mariä"])
+    }
+
     @Test func aYearlyDateRepeats() {
         let rules = ["", ";COUNT=29", ";UNTIL=20281224T000000Z", ";BYMONTH=12;BYMONTHDAY=25"]
         let last = rules.map { file("DTSTART;VALUE=DATE:20001225|RRULE:FREQ=YEARLY" + $0)?.holidays.last?.text }

@@ -47,7 +47,9 @@ import Testing
         switch (route.template, method) {
         case ("/devices/{device_id}", .patch), ("/devices/{device_id}/metrics/{type}", _), ("/names", .post): .operate
         case ("/ping", _), ("/influx/health", _), ("/seen/{token}", _), ("/invitation/{token}", _): nil
-        case ("/people", _), ("/people/{name}", _), ("/keys", _), ("/broker", _), ("/modbus/links", _): .admin
+        case ("/people", _), ("/people/{name}", _), ("/keys", _), ("/broker", _), ("/modbus/links", _),
+            ("/settings", _):
+            .admin
         case ("/write", _), ("/api/v2/write", _), ("/api/v3/write_lp", _), ("/query", _), ("/api/v1/write", _),
             ("/v1/metrics", _):
             .ingest

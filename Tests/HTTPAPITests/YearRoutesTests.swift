@@ -12,6 +12,7 @@ import Testing
         "PUT /broker": ofSources, "DELETE /broker": ofSources, "POST /modbus/links": ofSources,
         "DELETE /modbus/links": ofSources, "POST /people/{name}/invitation": ofSessions,
         "DELETE /people/{name}/sessions": ofSessions,
+        "PATCH /settings": "it refuses to remove the mail server of a receiver, and its other settings choose nobody",
         "PUT /phone": "it adds a receiver or gives one a new address, and takes no alarm from any",
     ]
 

@@ -50,7 +50,7 @@ import Testing
         var entry = JournalEntry(.work, Alarm.Remark(by: "anna", at: .epoch, note: ""))
         (entry.id, entry.device, entry.span) = ("w", DeviceID("d"), time(10)..<time(20))
         let plant = plant(after: [(1, { $0.set(Work(entry)) }), (withdrawn, { $0.withdraw(work: "w") })])
-        #expect(plant.shelvings(endedIn: time(0)...time(50)).map(\.until.microseconds) == ends)
-        #expect(plant.shelvings(at: time(12)).isEmpty)
+        #expect(plant.shelvings(endedIn: time(0)...time(50), on: .utc).map(\.until.microseconds) == ends)
+        #expect(plant.shelvings(at: time(12), on: .utc).isEmpty)
     }
 }

@@ -8,9 +8,12 @@ struct Sensor: Hashable, CustomStringConvertible {
         case obscure = "ch1"
         /// It is in no freezer, and nobody ever sets anything for it.
         case bystander = "level"
+        /// It is in no freezer, and says with 1 that the cooling runs.
+        case cue = "running"
     }
 
     static let bystander = Sensor(id: "bystander", make: .bystander)
+    static let cue = Sensor(id: "mains", make: .cue)
     static let usualCelsius = -20.0
 
     let id: String
@@ -34,13 +37,14 @@ struct LimitText: CustomStringConvertible {
     var place: String?
     var kind: String?
     var insteadOf: String?
+    var clause: Settings.Limit.Clause?
     /// Nil for a limit that forbids `state`.
     let bounds: ClosedRange<Double>?
     let isHigh: Bool
 
     var description: String {
         "\(id): \(type) of \(device ?? place ?? kind ?? "all") \(bounds?.description ?? Self.state) \(isHigh ? "high" : "medium")"
-            + (insteadOf.map { " instead of \($0)" } ?? "")
+            + (insteadOf.map { " instead of \($0)" } ?? "") + (clause.map { " \($0)" } ?? "")
     }
 }
 
@@ -59,6 +63,9 @@ enum Act {
     case delete(String), retire(String)
     case setLimit(LimitText), removeLimit(String)
     case setPhone(String, rule: String), removePhone(String)
+    case setCue(isOn: Bool)
+    /// The holidays last for longer than any year of the tests.
+    case setHolidays(place: String, Bool), setRota(place: String, who: [String])
     case setFallback(String), removeFallback
     /// A mute with an end lasts for a week, and so does work.
     case mute(String, isEndless: Bool), unmute(String)
@@ -75,7 +82,7 @@ enum Act {
         switch self {
         case .name: "PATCH /devices/{device_id}"
         case .sheet, .setKind: "POST /names"
-        case .movePlace: "PATCH /places/{id}"
+        case .movePlace, .setHolidays, .setRota: "PATCH /places/{id}"
         case .replace: "POST /devices/{device_id}/replace"
         case .drop: "PATCH /devices/{device_id}/metrics/{type}"
         case .delete: "DELETE /devices/{device_id}"
@@ -97,7 +104,7 @@ enum Act {
         case .revokeKey: "DELETE /keys/{name}"
         case .undo: "POST /changes/{id}/undo"
         case .applyFile: "POST /changes"
-        case .swap, .boot, .announce, .keepFile, .importHistory, .strike, .shelveBriefly, .machines: nil
+        case .swap, .boot, .setCue, .announce, .keepFile, .importHistory, .strike, .shelveBriefly, .machines: nil
         }
     }
 }

@@ -29,6 +29,8 @@ struct LogText {
 
     var excursions: Set<Excursion> = []
     var corrections: [Correction] = []
+    /// The times in which a limit did not apply, by the sensor.
+    var rests: [String: [Range<Int64>]] = [:]
     /// The sum of all days and series.
     var secondsBeyond: Int64 = 0
     var limitsChangedAt: [Int64] = []
@@ -51,6 +53,7 @@ struct Diary {
         let isUnderstood: Bool
         /// So does its first kind.
         let hasKind: Bool
+        let isResting: Bool
         var isStruck = false
         var isImported = false
     }
@@ -81,7 +84,7 @@ struct Diary {
                     sensor: freezer.sensor, place: place, shop: world.settings.places[place]?.parent, span: span,
                     celsius: celsius, isBreach: breaking.contains(id),
                     isUnguarded: !guarded.contains(id), isUnderstood: freezer.isUnderstood,
-                    hasKind: world.settings.kinds[id] != nil))
+                    hasKind: world.settings.kinds[id] != nil, isResting: world.resting.contains(id)))
         }
     }
 
@@ -126,6 +129,11 @@ struct Diary {
                 return (.past, "the log has no line on the correction of \(entry)")
             }
             guard !entry.isStruck else { continue }
+            if entry.isResting,
+                log.rests[entry.sensor.id]?.contains(where: { $0.contains(entry.span.lowerBound) }) != true
+            {
+                return (.past, "the log does not say that a limit rested at \(entry)")
+            }
             let own = LogText.Excursion(
                 sensor: entry.sensor.id, place: settings.path(entry.place), span: entry.span,
                 worst: entry.sensor.value(entry.celsius))

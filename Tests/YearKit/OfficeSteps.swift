@@ -8,15 +8,19 @@ enum OfficeSteps {
         guard let (number, freezer) = script.freezer(step.what, where: { $0.isUnderstood }) else { return }
         let (id, place) = (limits[step.who % limits.count], step.what % script.world.settings.places.count)
         let scope: Settings.Limit.Scope = [.place(place), .freezer(number), .all][step.how % 5 / 2]
-        let limit = Settings.Limit(
+        var limit = Settings.Limit(
             scope: scope, celsius: id == "probe" ? nil : -30...(step.how / 5 % 3 == 2 ? -10 : -15),
             isHigh: step.who / 4 % 3 != 2)
+        if step.kind == .setClause, limit.celsius != nil {
+            limit.clause = step.what / 6 % 3 == 0 ? .whileOpen : .whileRunning
+        }
         var sensor = scope == .freezer(number) ? freezer.sensor : Sensor(id: "")
         if let new = freezer.awaited?.sensor, new.make == sensor.make, step.how % 5 == 3 { sensor = new }
         var text = LimitText(
             id: id, type: sensor.metric,
             bounds: limit.celsius.map { sensor.value($0.lowerBound)...sensor.value($0.upperBound) },
             isHigh: limit.isHigh)
+        text.clause = limit.clause
         if scope == .freezer(number) { text.device = sensor.id }
         if scope == .place(place) { text.place = script.world.settings.path(place) }
         script.edit(.setLimit(text)) { $0.limits[id] = limit }

@@ -104,7 +104,10 @@ struct Script {
             case .dropBriefly: SensorSteps.dropBriefly
             case .boot: SensorSteps.boot
             case .editRecords: SensorSteps.editRecords
-            case .setLimit: OfficeSteps.setLimit
+            case .setLimit, .setClause: OfficeSteps.setLimit
+            case .switchCue: TimeSteps.switchCue
+            case .setHolidays: TimeSteps.setHolidays
+            case .setRota: TimeSteps.setRota
             case .setKind: KindSteps.setKind
             case .setKindLimit: KindSteps.setKindLimit
             case .setException: KindSteps.setException

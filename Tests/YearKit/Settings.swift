@@ -8,12 +8,14 @@ struct Settings: Equatable {
 
     struct Limit: Equatable {
         enum Scope: Equatable { case all, place(Int), freezer(Int), kind(String) }
+        enum Clause { case whileRunning, whileOpen }
 
         let scope: Scope
         /// Nil for a limit on the probe's state.
         let celsius: ClosedRange<Double>?
         let isHigh: Bool
         var insteadOf: String?
+        var clause: Clause?
 
         func isBroken(by mishap: Mishap) -> Bool {
             switch mishap {
@@ -41,6 +43,9 @@ struct Settings: Equatable {
     var limits: [String: Limit] = [:]
     var phones: [String: Rule] = [:]
     var fallback: String?
+    /// By their places: who is on duty and who comes next, and whether there are holidays.
+    var rotas: [Int: [String]] = [:]
+    var holidays: [Int: Bool] = [:]
     var holders: [String: Holder] = [:]
 
     func path(_ number: Int) -> String {
@@ -100,6 +105,7 @@ struct Settings: Equatable {
         (result.places, result.homes) = (reverted { $0.places }, reverted { $0.homes })
         (result.limits, result.phones) = (reverted { $0.limits }, reverted { $0.phones })
         (result.holders, result.kinds) = (reverted { $0.holders }, reverted { $0.kinds })
+        (result.rotas, result.holidays) = (reverted { $0.rotas }, reverted { $0.holidays })
         result.fallback = reverted { $0.fallback.map { [0: $0] } ?? [:] }[0]
         return isOvertaken ? nil : result
     }

@@ -7,6 +7,7 @@ struct Step: CustomStringConvertible {
         case admit, assign, revoke, undo, keepFile, applyFile, editRecords
         case backUp, restore, lag, failOver, restart, emptyDisks, setClock, passMonth
         case setKind, setKindLimit, setException
+        case setClause, switchCue, setHolidays, setRota
     }
 
     let kind: Kind
@@ -25,14 +26,24 @@ struct Step: CustomStringConvertible {
         .setPhone, .undo, .undo, .keepFile, .keepFile, .fitSpare, .movePlace, .nameFreezer,
     ]
     private static let ofKinds: [Kind] = [.setKind, .setKind, .setKindLimit, .setException]
+    private static let ofTimes: [Kind] = [.setClause, .setClause, .switchCue, .switchCue, .setHolidays, .setRota]
     /// The second of each pair follows the first within a few steps.
     private static let sequels: [Kind: Kind] = [
         .enterReplacement: .fit, .keepFile: .applyFile, .backUp: .restore, .lag: .failOver, .admit: .revoke,
     ]
 
+    /// A limit for all freezers comes to rest, and each node dies. Then a shop has holidays and a rota, and the cooling runs again.
+    static let restingThroughDeaths = [
+        Step(.setClause, 0, 4, 6), Step(.setClause, 2, 2, 0), Step(.switchCue, 0, 1), Step(.restart, 0),
+        Step(.restart, 1),
+        Step(.restart, 2), Step(.setHolidays), Step(.setPhone, 2, 3), Step(.setRota, 0, 2, 1), Step(.switchCue),
+    ]
+
     /// Each seed leaves out some kinds, so that the others meet more often.
-    /// - Parameter withKinds: False for the seeds that are pinned without them.
-    static func schedule(seed: UInt64, count: Int, withKinds: Bool = false) -> [Step] {
+    /// - Parameters:
+    ///   - withKinds: False for the seeds that are pinned without them.
+    ///   - withTimes: Likewise, for limits that rest and for rotas. The cue's node then dies more often.
+    static func schedule(seed: UInt64, count: Int, withKinds: Bool = false, withTimes: Bool = false) -> [Step] {
         var state = seed
         // SplitMix64.
         func draw(_ bound: Int) -> Int {
@@ -42,8 +53,10 @@ struct Step: CustomStringConvertible {
             return Int((word ^ word >> 31) % UInt64(bound))
         }
         let oneIn = 2 + draw(4)
-        let usual = Kind.allCases.filter { !ofKinds.contains($0) } + frequent
-        let kinds = usual.filter { _ in draw(oneIn) == 0 } + [.setLimit] + (withKinds ? ofKinds : [])
+        let usual = Kind.allCases.filter { !(ofKinds + ofTimes).contains($0) } + frequent
+        let kinds =
+            usual.filter { _ in draw(oneIn) == 0 } + [.setLimit] + (withKinds ? ofKinds : [])
+            + (withTimes ? ofTimes + [.restart] : [])
         var due: [Int: Kind] = [:]
         return (0..<count).map { index in
             let kind = due[index] ?? kinds[draw(kinds.count)]

@@ -36,6 +36,7 @@ struct World {
     var booted: Set<Sensor> = []
     var placeOfWork: Int?
     var isStoreAway = false
+    var isRunning = true
 
     var sensors: [Sensor] { freezers.keys.sorted().compactMap { freezers[$0]?.sensor } }
 
@@ -54,6 +55,32 @@ struct World {
             }
         }
         return covering.filter { id, _ in !covering.values.contains { $0.insteadOf == id } }
+    }
+
+    /// A rest excuses no silence.
+    private func rests(_ limit: Settings.Limit, at mishap: Mishap, _ freezer: Freezer) -> Bool {
+        guard mishap != .probeDies, let clause = limit.clause else { return false }
+        return clause == .whileRunning ? !isRunning : settings.holidays.keys.contains { isFreezer(freezer, in: $0) }
+    }
+
+    private func limits(of number: Int, _ freezer: Freezer, brokenBy mishap: Mishap) -> [Settings.Limit] {
+        limits(of: number, freezer).values.filter { $0.isBroken(by: mishap) && !rests($0, at: mishap, freezer) }
+    }
+
+    /// The sensors with a limit that does not apply now.
+    var resting: Set<String> {
+        let found = freezers.filter { number, freezer in
+            limits(of: number, freezer).values.contains { rests($0, at: .reaches(celsius: 0), freezer) }
+        }
+        return Set(found.values.map { $0.sensor.id })
+    }
+
+    /// A rota holds back those whom it names, unless they are its first who would be told.
+    private func onDuty(among phones: [String], for freezer: Freezer) -> [String] {
+        phones.filter { phone in
+            let own = settings.rotas.filter { isFreezer(freezer, in: $0.key) && $0.value.contains(phone) }.values
+            return own.isEmpty || own.contains { $0.first(where: phones.contains) == phone }
+        }
     }
 
     private func takers(of freezer: Freezer, isHigh: Bool) -> [String] {
@@ -82,8 +109,9 @@ struct World {
         var rings: Set<PhoneCall> = []
         for (number, freezer) in freezers where freezer.mute == nil {
             if let placeOfWork, isFreezer(freezer, in: placeOfWork) { continue }
-            let broken = limits(of: number, freezer).values.filter { $0.isBroken(by: mishap) }
-            for phone in broken.isEmpty ? [] : phones(of: freezer, isHigh: broken.contains { $0.isHigh }) {
+            let broken = limits(of: number, freezer, brokenBy: mishap)
+            let told = broken.isEmpty ? [] : phones(of: freezer, isHigh: broken.contains { $0.isHigh })
+            for phone in onDuty(among: told, for: freezer) {
                 rings.insert(PhoneCall(sensor: freezer.sensor.id, phone: phone))
             }
         }
@@ -102,7 +130,7 @@ struct World {
 
     /// The sensors that would break a limit, whoever hears of it.
     func sensors(breaking mishap: Mishap) -> Set<String> {
-        Set(freezers.filter { limits(of: $0, $1).values.contains { $0.isBroken(by: mishap) } }.map { $1.sensor.id })
+        Set(freezers.filter { !limits(of: $0, $1, brokenBy: mishap).isEmpty }.map { $1.sensor.id })
     }
 
     /// The sensors with a series whose most urgent limit would reach nobody.

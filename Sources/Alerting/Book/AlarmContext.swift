@@ -136,7 +136,7 @@ struct AlarmContext: Hashable, Sendable {
                 Series(device: episode.series.device, metric: $0)
             }
             return series.flatMap { valueLimits.limits(of: $0) }.map(\.priority).max() ?? .low
-        case .level, .stuck, .pattern, .drift, .together, .peers, .forecast, .system: return .low
+        case .level, .stuck, .pattern, .drift, .together, .peers, .forecast, .due, .system: return .low
         }
     }
 }

@@ -104,6 +104,9 @@ final class Admission {
         return found.min { $0.wait ?? .max < $1.wait ?? .max }.map { AlertRule(of: $0.rota, wait: $0.wait) }
     }
 
+    /// Set if a rota gives the alarm only to others. The receiver then hears no more of it than its end.
+    func offDuty(_ target: AlertTarget) -> AlertRule? { duty(of: target).flatMap { $0.isWait ? nil : $0 } }
+
     private func isPrompt(_ target: AlertTarget, at time: Instant) -> Bool {
         !isFailing(target) && !rulesInForce(for: target, at: time).contains(where: \.isWait)
     }
@@ -131,9 +134,8 @@ final class Admission {
     /// Whether the alarm is high, and no receiver's rules admit it, or one device of its incident.
     func needsFallback(at time: Instant?) -> Bool {
         guard alert.priority == .high else { return false }
-        let all = targets.filter { !isAbout($0) }.map { rulesInForce(for: $0, at: time) }
         return devices.contains { device in
-            !all.contains { $0.allSatisfy { $0.admits(alert, of: device, names: names) } }
+            !targets.contains { !isAbout($0) && takes($0, device, at: time ?? self.time) }
         }
     }
 }

@@ -21,6 +21,7 @@ package struct AlertRule: Hashable, Sendable, CustomStringConvertible {
     let hours: WeekHours
     let condition: Condition
     package let description: String
+    private(set) var isOfRota = false
 
     /// - Parameter receivers: The receivers' names. One such as `sun` is then not read as a day.
     /// - Returns: nil if the text is not a rule.
@@ -51,6 +52,15 @@ package struct AlertRule: Hashable, Sendable, CustomStringConvertible {
     init(of rota: Rota, wait: Int64?) {
         (receiver, hours, condition) = (nil, .always, wait.map(Condition.unseen) ?? .priorities([]))
         description = (wait == nil ? "off duty in " : "next on duty in ") + rota.place
+        isOfRota = true
+    }
+
+    /// How it shows that the rule holds an alarm back from a receiver.
+    func status(for receiver: String, until time: Instant?, isOver: Bool = false) -> DeliveryStatus {
+        var status = DeliveryStatus(
+            receiver, .held, at: time, "by the rule \"\(self)\"" + (isOver ? " until it was over" : ""))
+        status.isOfRota = isOfRota
+        return status
     }
 
     private static func condition(_ words: ArraySlice<Substring>) -> Condition? {

@@ -13,6 +13,8 @@ package struct Audience: Hashable, Sendable {
     package var fallback: String?
     /// The places of each person who sees only some.
     package var readers: [[Place]] = []
+    /// The names of those people's receivers.
+    package var phonesOfReaders: Set<String> = []
     package var duties = Duties()
 
     package init(targets: [AlertTarget] = [], rules: [AlertRule] = [], filter: AlertFilter = AlertFilter()) {
@@ -41,8 +43,10 @@ package struct Audience: Hashable, Sendable {
     package func following(_ plant: PlantState) -> Audience {
         var new = self
         (new.fallback, new.duties) = (plant.fallback, Duties(plant))
-        new.readers = plant.facts.all(of: SetupKind.person.rawValue).sorted { $0.key < $1.key }
-            .map { $0.value.list("place").map(Place.init) }.filter { !$0.isEmpty }
+        let confined = plant.facts.all(of: SetupKind.person.rawValue).filter { $0.value["place"] != nil }
+        new.readers = confined.sorted { $0.key < $1.key }.map { $0.value.list("place").map(Place.init) }
+        let phones = confined.isEmpty ? [:] : plant.phones
+        new.phonesOfReaders = Set(confined.flatMap { phones[$0.key.subject] ?? [] })
         guard !filter.places.isEmpty || rules.contains(where: { $0.selector?.places != nil }),
             let places = PlaceTree(ifMovedIn: plant)
         else { return new }

@@ -77,8 +77,8 @@ package final class DeliveryPlan {
                 if let occasion = change(since: start, in: conversation) ?? news(since: start, in: conversation)
                     ?? (conversation.mayHaveEnded ? .returned : nil)
                 {
-                    guard let pause else { return .start(occasion) }
-                    if !alarm.isOver { return .held(by: pause) }
+                    guard let hold = pause ?? admission.offDuty(target).map(Hold.rule) else { return .start(occasion) }
+                    if !alarm.isOver { return .held(by: hold) }
                 } else if start.state == .delivered, let every = reminderInterval(for: target),
                     age(of: start) >= every || conversation.isOfUnknownAge || reminded.contains(target.id),
                     mayRemind(target)
@@ -288,8 +288,7 @@ package final class DeliveryPlan {
             return DeliveryStatus(name, .sent, at: last.tried ?? last.created, last.key.event.isEnd ? "its end" : "")
         }
         if alert.fate == .muted { return DeliveryStatus(name, .muted) }
-        let rule = obstacle(to: target, at: alert.through).map { "by the rule \"\($0)\" " }
-        return DeliveryStatus(
-            name, .held, rule.map { $0 + "until it was over" } ?? "it was over before it could be sent here")
+        return obstacle(to: target, at: alert.through)?.status(for: name, until: nil, isOver: true)
+            ?? DeliveryStatus(name, .held, "it was over before it could be sent here")
     }
 }

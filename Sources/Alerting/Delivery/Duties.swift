@@ -32,12 +32,7 @@ package struct Duties: Hashable, Sendable {
     package init(_ plant: PlantState) {
         let rotas = plant.rotas
         guard !rotas.isEmpty else { return }
-        var owned: [String: Set<String>] = [:]
-        for fact in plant.facts.all(of: SetupKind.receiver.rawValue) {
-            if let person = fact.value["person"] {
-                owned[SetupKind.folded(person), default: []].insert(fact.key.subject)
-            }
-        }
+        let owned = plant.phones
         for (place, rota) in rotas {
             let phones = rota.turns.flatMap(\.who).map { ($0, owned[SetupKind.folded($0), default: []].union([$0])) }
             byPlace[place] = Duty(

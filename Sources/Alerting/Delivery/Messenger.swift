@@ -246,13 +246,13 @@ struct Messenger: Hashable, Sendable {
         of alert: Alert, _ event: AlertDelivery.Event, on occasion: DeliveryPlan.Occasion?, to target: AlertTarget,
         _ book: AlarmBook
     ) -> [UInt8] {
-        let own = book.context.settings.part(of: alert, for: target, names: book.context.names)
+        let (shown, members) = book.context.settings.shown(alert, to: target, names: book.context.names)
         return AlertBody.bytes(
-            of: own.count < alert.members.count ? alert.part(naming: own.sorted()) : alert, event, on: occasion,
+            of: shown, event, on: occasion,
             ending: book.context.alarm(of: alert).ending,
             present: occasion == .reminder && alert.episode.kind == .anomaly ? newest[alert.episode.series]?.row : nil,
             advice: book.context.advice(on: alert), flock: book.context.settings.flock,
-            node: book.context.settings.node, names: book.context.names, members: Set(own),
+            node: book.context.settings.node, names: book.context.names, members: members,
             also: book.parts.metrics(ledBy: alert, isEnd: event.isEnd), publicURL: book.context.settings.publicURL,
             language: book.context.settings.language)
     }

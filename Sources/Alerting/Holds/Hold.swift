@@ -52,7 +52,7 @@ enum Hold: Hashable {
             let shown = names.of(alarm.alert.episode).metrics[metric]?.name ?? metric.text
             return held("because the alarm of \(shown) tells of this device")
         case .ownFailure: return held("because it is about this receiver")
-        case .rule(let rule): return DeliveryStatus(receiver, .held, at: release(), "by the rule \"\(rule)\"")
+        case .rule(let rule): return rule.status(for: receiver, until: release())
         }
     }
 }

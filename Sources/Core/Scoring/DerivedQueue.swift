@@ -58,6 +58,7 @@ package struct DerivedQueue: Sendable {
 
     /// Has the store give the results of the joint formulas whose operands a call has brought.
     package mutating func add(jointRowsOf call: ScoreCall, _ names: NameCatalogue) {
+        guard names.jointFormulas.count > 0 else { return }
         for (operand, indices) in call.indices(where: { !names.jointResults(of: $0).isEmpty }) {
             var rows = LateRows()
             for series in names.jointResults(of: operand) where Self.isWanted(series, names) {

@@ -149,7 +149,9 @@ final class PlaceView: NodeStandIn {
         await node.alarmList.detailed(alarms).map { alarm in
             var alarm = alarm
             // A receiver's rules and answers may name any device.
-            alarm.deliveries = alarm.deliveries.map { DeliveryStatus($0.receiver, $0.state, at: $0.at) }
+            alarm.deliveries = alarm.deliveries.map {
+                $0.isOfRota ? $0 : DeliveryStatus($0.receiver, $0.state, at: $0.at)
+            }
             return alarm.alert.episode.kind == .fleet ? part(of: alarm) : alarm
         }
     }

@@ -174,6 +174,7 @@ extension JSONWriter {
             }
         }
         writeMembers(of: names)
+        writeCalibration(in: names)
         if !names.metrics.isEmpty { writeMetrics(of: row.device, in: catalogue) }
     }
 }

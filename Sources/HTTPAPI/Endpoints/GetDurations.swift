@@ -8,9 +8,7 @@ private struct Durations {
     private var totals: [Double: (microseconds: Int64, times: Int)] = [:]
     private var last: (value: Double, span: Range<Instant>)?
 
-    /// - Parameter span: The part of the range that is being read. Each part begins with the stays before it.
-    mutating func take(_ stay: Course.Stay?, in span: Range<Instant>) throws(Problem) {
-        guard let stay else { return }
+    mutating func take(_ stay: Course.Stay, in span: Range<Instant>) throws(Problem) {
         let goesOn = exchange(&last, with: (stay.value, span)).map { $0 == (stay.value, span) } == true
         let begins = !goesOn && span.contains(stay.span.lowerBound)
         guard begins || stay.span.overlaps(span) else { return }
@@ -46,19 +44,10 @@ extension Handlers {
             try await PointReading(range.series, in: range.from..<range.to, node)
         }
         var durations = Durations()
-        for part in point.parts {
-            var (course, sieve) = (part.course, part.sieve)
-            let window = Range(series: range.series, from: part.window.lowerBound, to: part.window.upperBound)
-            try await forEachPage(of: window, from: try await page(of: window)) { page in
-                for one in page {
-                    if sieve.isError(one.value, at: one.time) {
-                        course.takeError(at: one.time)
-                    } else {
-                        try durations.take(course.take(one.value, at: one.time), in: part.range)
-                    }
-                }
-            }
-            try durations.take(course.finish(at: node.receiptTime()), in: part.range)
+        do {
+            try await point.forEachStay(at: node.receiptTime()) { try durations.take($0, in: $1) }
+        } catch let error as StoreError {
+            throw problem(of: error)
         }
         let states = node.names.states(of: range.series)
         return Answer(json: durations.json { states[$0] }, headers: [.cacheControl: "no-store"])

@@ -14,9 +14,10 @@ extension Handlers {
         var filter = try NameFilter(try call.query(), names: names)
         if try call.wantsCSV() {
             let devices = try await knownAndNamed(names).sorted { $0.key < $1.key }
-            return Answer(csv: NameRows(names).headings) { csv in
+            let rows = NameRows(names)
+            return Answer(csv: rows.headings) { csv in
                 for (device, metrics) in devices where filter?.accepts(device, metrics) ?? true {
-                    NameRows(names).write(device, metrics: metrics.sorted(), to: &csv)
+                    rows.write(device, metrics: metrics.sorted(), to: &csv)
                 }
             }
         }

@@ -9,8 +9,6 @@ import Telemetry
 struct SeenRoutes {
     private typealias Found = [(link: SeenLink, alarm: Alarm)]
 
-    private static let seenTokensMax = 20
-
     let handlers: Handlers
 
     private var node: any NodeService { handlers.node }
@@ -63,8 +61,7 @@ struct SeenRoutes {
         guard alarm.alert.priority <= link.priority || isSeen(alarm) else {
             return say("The alarm has become more urgent. Use the link in its newest message.")
         }
-        let author = "\(link.receiver) (link)"
-        if case .done = try await node.actions.act(.acknowledge, on: alarm.id, by: author, note: "", rev: nil) {
+        if case .done = try await node.actions.act(.acknowledge, on: alarm.id, by: link.author, note: "", rev: nil) {
             return nil
         }
         return say("The alarm has just changed. Try again.")
@@ -79,9 +76,9 @@ struct SeenRoutes {
             var found: Found = []
             let tokens = PercentCoding.decode(call.parameter, plusIsSpace: false) ?? ""
             var failure: StoreError?
-            for token in tokens.split(separator: "~").prefix(Self.seenTokensMax) {
+            for token in SeenLink.tokens(in: tokens) {
                 do throws(StoreError) {
-                    guard let link = try await node.deliveries.link(String(token)) else { continue }
+                    guard let link = try await node.deliveries.link(token) else { continue }
                     if let alarm = try await node.alarm(link.alarm) { found.append((link, alarm)) }
                 } catch { failure = error }
             }
@@ -148,12 +145,5 @@ struct SeenRoutes {
             <h1 dir="auto">\(device.escapedForHTML)</h1><p dir="auto">\(words.escapedForHTML).</p>\
             <p>\(say("\(state), with \(say(word: alarm.alert.priority.name)) priority."))</p>
             """
-    }
-}
-
-extension NodeService {
-    /// The alarm as the list shows it, in any state.
-    func alarm(_ id: AlertID) async throws(StoreError) -> Alarm? {
-        try await alarmList.alarms(AlarmQuery(id: id, limit: 1), in: Set(Alarm.State.allCases)).first
     }
 }

@@ -226,6 +226,10 @@ extension JSONWriter {
                 json.key(text: name)
                 json.value(value)
             }
+            if entry.isRecurring {
+                json.key("recurring")
+                json.value(true)
+            }
             if let struck = entry.readings {
                 json.key("struck")
                 json.value(struck.count)

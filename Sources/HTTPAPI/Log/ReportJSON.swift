@@ -115,6 +115,7 @@ struct ReportJSON {
             json.member("device_id", series.device.text)
             json.member("type", series.metric.text)
             json.writeSeriesNames(line.names, series.metric)
+            json.writeCalibration(in: line.names)
             json.writeEnds(of: log.range)
             json.member("limits", log.terms.limits.map(\.limit.id))
             json.member("sensor_errors", Double(log.errorsCount))

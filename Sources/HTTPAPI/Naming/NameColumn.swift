@@ -5,7 +5,7 @@ import Telemetry
 
 /// A column of the sheet of names.
 enum NameColumn: Hashable {
-    case device, deviceName, place, kind, labels, type, typeName, unit
+    case device, deviceName, place, kind, labels, type, typeName, unit, calibrated, calibrationDue
     /// A bare `name`, which the other columns explain.
     case name
     case label(LabelKey)
@@ -16,6 +16,8 @@ enum NameColumn: Hashable {
         (.deviceName, ["devicename"]),
         (.place, ["place", "location", "area", "room"]),
         (.kind, ["kind", "equipmentkind", "equipmenttype"]),
+        (.calibrated, ["calibrated", "calibratedon", "calibrationdate", "lastcalibration"]),
+        (.calibrationDue, ["calibrationdue", "nextcalibration"]),
         (.labels, ["labels", "tags"]),
         (.type, ["type", "metric", "metrictype", "metricid", "measurement"]),
         (.typeName, ["typename", "metricname", "measurementname"]),
@@ -51,6 +53,14 @@ enum NameCell {
     static func text(in cell: String) -> String? {
         let text = CSVWriter.unguarded(cell).withoutOuterBlanks
         return text.isEmpty ? nil : isDash(text) ? String(text.dropFirst()) : text
+    }
+
+    /// A spreadsheet saves a date as its user writes them. With slashes, day and month are clear only after the year.
+    static func date(in text: String) -> String {
+        var parts = text.split { $0 == "." || $0 == "/" || $0 == "-" }.map(String.init)
+        if text.contains(".") { parts.reverse() }
+        guard parts.count == 3, parts[0].count == 4 else { return text }
+        return parts.map { $0.count == 1 ? "0" + $0 : $0 }.joined(separator: "-")
     }
 
     private static func isDash(_ text: String) -> Bool { text.drop { $0 == "\\" } == "-" }

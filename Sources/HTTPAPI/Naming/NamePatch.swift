@@ -5,8 +5,10 @@ import Telemetry
 
 /// Reads a JSON merge patch (RFC 7396) of a device or a metric into a change of names.
 struct NamePatch {
-    static let deviceMembers = ["name", "place", "kind", "labels"]
-    static let metricMembers = ["name", "unit", "role", "valid", "formula", "holds_for", "measures"]
+    static let deviceMembers = ["name", "place", "kind", "labels", "calibrated", "calibration_due"]
+    static let metricMembers = [
+        "name", "unit", "role", "valid", "formula", "holds_for", "measures", "service", "serviced",
+    ]
 
     private let patch: JSONObject
 
@@ -14,6 +16,7 @@ struct NamePatch {
 
     func add(to change: inout NameChange, of device: DeviceID) throws(Problem) {
         var fields = [("name", NameField.name), ("place", .place), ("kind", .kind)]
+        fields += [("calibrated", .calibrated), ("calibration_due", .calibrationDue)]
         var values = try Self.values(of: fields, in: patch)
         if patch.isRemoval("labels") {
             change.relabelled.insert(device)
@@ -39,6 +42,7 @@ struct NamePatch {
             ], in: patch
         )
         values[.valid(metric)] = try validRange()
+        values.merge(try service(of: metric, known: node.names[device], at: node.receiptTime())) { $1 }
         let formula = try formula(on: device)
         if patch.names.contains("formula") { values[.formula(metric)] = formula?.text ?? "" }
         change.values[device, default: [:]].merge(values) { $1 }
@@ -58,6 +62,28 @@ struct NamePatch {
             throw JSONObject.bad("formula", "needs a metric of its own: this one has readings already")
         }
         return operands.filter { !sent.contains($0) }
+    }
+
+    /// The hours of a new service count from now on, unless the patch says otherwise.
+    private func service(of metric: Metric, known: DeviceNames, at now: Instant) throws(Problem) -> [NameField: String]
+    {
+        guard !patch.isRemoval("service") else { return [.service(metric): "", .serviced(metric): ""] }
+        var (values, since) = ([NameField: String](), Instant?.none)
+        if let given = try patch.object("service", of: ServicePlan.members) {
+            values[.service(metric)] = try ServicePlan(given).text
+            if known.text(.serviced(metric)) == nil { since = now }
+        }
+        if patch.names.contains("serviced") {
+            guard values[.service(metric)] ?? known.text(.service(metric)) != nil else {
+                throw JSONObject.bad("serviced", "needs a `service` with its hours")
+            }
+            guard let time = (try? patch.text("serviced")) == "now" ? now : try patch.instant("serviced"),
+                .epoch <= time, time <= now.advanced(byMicroseconds: Handlers.clockAheadMicrosecondsMax)
+            else { throw JSONObject.bad("serviced", "must be a time in the past, or now") }
+            since = time
+        }
+        values[.serviced(metric)] = since?.description
+        return values
     }
 
     /// Checks the `role` of a patch. A star in the device or the metric makes it a rule.

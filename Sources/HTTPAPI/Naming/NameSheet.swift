@@ -76,6 +76,8 @@ struct NameSheet {
             case .name where type.isEmpty, .deviceName: set(.name, of: device, to: text, row, column)
             case .place: set(.place, of: device, to: text, row, column)
             case .kind: set(.kind, of: device, to: text, row, column)
+            case .calibrated: set(.calibrated, of: device, to: NameCell.date(in: text), row, column)
+            case .calibrationDue: set(.calibrationDue, of: device, to: NameCell.date(in: text), row, column)
             case .label(let key): set(.label(key), of: device, to: text, row, column)
             case .labels: setLabels(of: device, to: text, row)
             case .name where columns[.deviceName] == nil && texts.contains { $0.column != .name && $0.column != .unit }:
@@ -130,24 +132,29 @@ struct NameSheet {
     }
 }
 
-/// The sheet of all names. It has the column `kind` once a device has one.
+/// The sheet of all names. It has the columns of a kind and of a calibration once a device has those.
 struct NameRows {
     private let names: NameCatalogue
+    private let further: [(heading: String, field: NameField)]
 
-    init(_ names: NameCatalogue) { self.names = names }
+    init(_ names: NameCatalogue) {
+        let all = [("kind", NameField.kind), ("calibrated", .calibrated), ("calibration_due", .calibrationDue)]
+        self.names = names
+        further = all.filter { _, field in names.devices.contains { $0.value.text(field) != nil } }
+    }
 
-    var headings: [String] { NameSheet.headings + (names.kinds.isEmpty ? [] : ["kind"]) }
+    var headings: [String] { NameSheet.headings + further.map(\.heading) }
 
     /// Writes one row for each metric. Only the first has the device's own names, so that a person changes them in one place.
     func write(_ device: DeviceID, metrics: [Metric], to csv: inout CSVWriter) {
         let named = names[device]
         var own = [NameCell.cell(of: named.name), NameCell.cell(of: named.place), LabelText.text(of: named)]
-        var kind = names.kinds.isEmpty ? [] : [NameCell.cell(of: named.kind)]
-        if metrics.isEmpty { csv.row([device.text] + own + ["", "", ""] + kind) }
+        var last = further.map { NameCell.cell(of: named.text($0.field)) }
+        if metrics.isEmpty { csv.row([device.text] + own + ["", "", ""] + last) }
         for metric in metrics {
             let texts = [named.metrics[metric]?.name, named.metrics[metric]?.unit].map(NameCell.cell)
-            csv.row([device.text] + own + [metric.text] + texts + kind)
-            (own, kind) = (["", "", ""], kind.map { _ in "" })
+            csv.row([device.text] + own + [metric.text] + texts + last)
+            (own, last) = (["", "", ""], last.map { _ in "" })
         }
     }
 }

@@ -8,12 +8,13 @@ import Telemetry
 
 /// What `PATCH /places/{id}` says of a place's calendar: by members of its object, or by an `.ics` file.
 struct CalendarPatch {
-    static let members = ["open", "holidays"]
+    static let members = ["open", "holidays", "work"]
     private static let fileType = "text/calendar"
     private static let fileBytesMax = 2 << 20
 
     private var open: LimitHours??
     private var holidays: [PlaceCalendar.Holiday]?
+    private var work: [(hours: LimitHours, note: String)]?
     /// The events of a file that are no holidays.
     private(set) var skipped: [String]?
 
@@ -35,6 +36,29 @@ struct CalendarPatch {
             }
             return holiday
         }
+        if body.names.contains("work") { work = body.isRemoval("work") ? [] : try Self.work(in: body) }
+    }
+
+    private static func work(in body: JSONObject) throws(Problem) -> [(hours: LimitHours, note: String)] {
+        let all = try body.objects("work").map { one throws(Problem) in
+            try one.allow(["hours", "note"])
+            guard let hours = LimitHours(try one.required("hours")), hours.opening == nil else {
+                throw JSONObject.bad("hours", "must be like tue 06:00-08:00, or several such with commas")
+            }
+            let note = try one.text("note") ?? ""
+            if let fault = NameField.name.fault(of: note) { throw JSONObject.bad("note", fault) }
+            return (hours: hours, note: note)
+        }
+        guard all.count <= RecurringWork.countMax else {
+            throw JSONObject.bad("work", "must have at most \(RecurringWork.countMax) entries")
+        }
+        guard RecurringWork.isShortEnough(all.map(\.hours)) else {
+            let (stretch, week) = (RecurringWork.stretchHoursMax, RecurringWork.weekHoursMax)
+            throw JSONObject.bad(
+                "work",
+                "must last at most \(stretch) hours at a time and \(week) a week: for more, give the limits hours")
+        }
+        return all
     }
 
     /// - Returns: nil unless the request has a file.
@@ -42,7 +66,7 @@ struct CalendarPatch {
         guard let type = call.headers[.contentType], MediaType.isEssence(Self.fileType, of: type) else { return nil }
         let bytes = Array(try await handlers.plainBody(call, bytesMax: Self.fileBytesMax).readableBytesView)
         guard let file = HolidayFile(bytes, at: handlers.node.receiptTime()) else {
-            throw Problem.badRequest("send a whole .ics file in UTF-8, from BEGIN:VCALENDAR to END:VCALENDAR")
+            throw Problem.badRequest("send a whole .ics file, from BEGIN:VCALENDAR to END:VCALENDAR")
         }
         guard !file.holidays.isEmpty else {
             throw Problem.badRequest(
@@ -53,10 +77,11 @@ struct CalendarPatch {
 
     /// A file adds to the place's holidays, and drops those that were over a year ago.
     func apply(to path: String, in draft: inout PlantDraft) throws(PlantRefusal) {
-        guard open != nil || holidays != nil else { return }
+        guard open != nil || holidays != nil || work != nil else { return }
         let lastYear = draft.time.advanced(byMicroseconds: -365 * CalendarUnit.day.length)
         let old = skipped == nil ? [] : draft.plant.limitIndex.calendars[Place(path)]?.holidays ?? []
         try draft.setCalendar(
-            of: path, open: open, holidays: holidays.map { $0 + old.filter { $0.days.upperBound > lastYear } })
+            of: path, open: open, holidays: holidays.map { $0 + old.filter { $0.days.upperBound > lastYear } },
+            work: work)
     }
 }

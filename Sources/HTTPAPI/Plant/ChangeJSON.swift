@@ -57,6 +57,7 @@ extension JSONWriter {
         }
         let members = Dictionary(grouping: setting.members.filter { !Self.hidden.contains($0.name) }, by: \.name)
         object { json in
+            if key.kind == Rota.kind { Rota(key, setting)?.writeTurns(to: &json) }
             for (name, own) in members.sorted(by: { $0.key < $1.key }) {
                 let isTime = ["at", "since", "from", "until", "written", "withdrawn"].contains(name)
                 json.key(text: name)

@@ -42,7 +42,7 @@ struct ChangeRoutes {
         query.ids = id...id
         guard let change = try await handlers.plant.changes(query).first else { throw unknown }
         query.ids = id + 1 ... .max
-        query.subjects = change.edits.filter { SetupKind(rawValue: $0.key.kind) != nil }.map(\.key.subject)
+        query.subjects = change.undoSubjects
         let later = query.subjects == [] ? [] : try await handlers.plant.changes(query)
         let draft = try await handlers.plant.change(by: call.caller.name) { draft in
             guard let shown = call.reader(of: draft.plant).shown(change) else { throw unknown }

@@ -16,7 +16,8 @@ struct PlaceRoutes {
         let plant = try await handlers.asking { () async throws(StoreError) in try await handlers.plant.freshPlant() }
         let tree = PlaceTree(plant)
         let formers = Dictionary(grouping: tree.forwards) { Place($0.value) }
-        let (rotas, staff) = (plant.rotas, Staff(plant, beside: fixed))
+        let rotas = plant.rotas
+        lazy var staff = Staff(plant, beside: fixed)
         var json = JSONWriter()
         json.array(tree.all.filter { isVisible($0.path) }) { json, place in
             json.object { json in
@@ -118,5 +119,12 @@ struct PlaceRoutes {
         guard let calendar = plant.limitIndex.calendars[place.place] else { return }
         json.member("open", calendar.open?.text)
         json.member("holidays", calendar.holidays.map(\.text))
+        json.key("work")
+        json.array(calendar.work) { json, work in
+            json.object {
+                $0.member("hours", work.hours.text)
+                $0.member("note", work.note)
+            }
+        }
     }
 }

@@ -68,6 +68,12 @@ struct RotaPatch {
 
 extension Rota {
     func writeMembers(onDuty: [String], to json: inout JSONWriter) {
+        writeTurns(to: &json)
+        json.member("next_after", Mute.text(wait))
+        json.member("on_duty", onDuty)
+    }
+
+    func writeTurns(to json: inout JSONWriter) {
         json.key("rota")
         json.array(turns) { json, turn in
             json.object { json in
@@ -77,7 +83,5 @@ extension Rota {
                 json.member("until", turn.span?.upperBound.description)
             }
         }
-        json.member("next_after", Mute.text(wait))
-        json.member("on_duty", onDuty)
     }
 }

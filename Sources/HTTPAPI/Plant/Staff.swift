@@ -6,18 +6,17 @@ import Telemetry
 struct Staff {
     /// By the folded name. A person of all places has none.
     private var places: [String: [Place]] = [:]
-    private var withPhone: Set<String> = []
+    private let withPhone: Set<String>
     private var receivers: Set<String>
 
     /// - Parameter fixed: The receivers of the node's settings.
     init(_ plant: PlantState, beside fixed: [String] = []) {
-        receivers = Set(fixed)
+        (receivers, withPhone) = (Set(fixed), Set(plant.phones.keys))
         for fact in plant.facts.all(of: SetupKind.person.rawValue) where !fact.value.isRemoved {
             places[fact.key.subject] = fact.value.list("place").map(Place.init)
         }
         for fact in plant.facts.all(of: SetupKind.receiver.rawValue) where !fact.value.isRemoved {
             receivers.insert(fact.key.subject)
-            if let person = fact.value["person"] { withPhone.insert(SetupKind.folded(person)) }
         }
     }
 

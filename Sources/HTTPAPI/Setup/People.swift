@@ -72,7 +72,9 @@ extension Handlers {
     /// The request's own host is safe to use, because only the administrator who sent it gets the link.
     private func invitation(_ token: String, _ call: Call) -> Answer {
         let scheme = authenticator.isSecure(call.headers) ? "https" : "http"
-        let base = settings.publicURL ?? "\(scheme)://\(call.headers.host ?? "\(settings.host):\(settings.port)")"
+        let base =
+            settings.setup?.settings.shown(.publicURL)
+            ?? "\(scheme)://\(call.headers.host ?? "\(settings.host):\(settings.port)")"
         let link = "\(base)/invitation/\(token)"
         return secret { json in
             json.member("invitation", link)

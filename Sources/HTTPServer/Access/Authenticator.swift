@@ -47,6 +47,16 @@ package struct Authenticator: Sendable {
         return caller
     }
 
+    /// Whether a node with TLS takes this request without. Whoever overhears its key must not be able to read or change anything.
+    func admitsInClear(_ request: Request) -> Bool {
+        guard request.method == .post else { return false }
+        guard !gatekeeper.isOpen else { return true }
+        guard case .holder(let key)? = try? gatekeeper.caller(presenting: request.shownKey, for: .ingest) else {
+            return false
+        }
+        return key.scopes == [.ingest]
+    }
+
     /// The `Authorization` header and a key in the query take precedence over the session cookie.
     package func key(in request: Request) -> Substring? {
         if let key = request.shownKey { return key }

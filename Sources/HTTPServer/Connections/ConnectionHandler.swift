@@ -37,6 +37,7 @@ final class ConnectionHandler: ChannelDuplexHandler {
     private var lastActivity = NIODeadline.now()
     /// True after a successful response. The client or a proxy may then keep the connection for further requests.
     private var isProven = false
+    private var hasDeclinedTLS = false
 
     init(_ channel: any Channel, frontDoor: FrontDoor, tasks: HTTPServerService.Tasks.Continuation) {
         self.channel = channel
@@ -72,6 +73,7 @@ final class ConnectionHandler: ChannelDuplexHandler {
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
         if event as? ChannelEvent == .inputClosed { receive(.end) }
         if event is ChannelShouldQuiesceEvent { isStopping = true }
+        if event is TLSChoice.Declined { hasDeclinedTLS = true }
         advance()
     }
 
@@ -149,8 +151,9 @@ final class ConnectionHandler: ChannelDuplexHandler {
         guard let request = Request(head, router: frontDoor.router, ids: frontDoor.ids) else {
             return reject(.unparsable)
         }
+        guard !hasDeclinedTLS || request.route?.purpose == .withoutTLS else { return abort() }
         (self.request, state, isBodyComplete) = (request, .answering, false)
-        switch frontDoor.screen(request, on: channel) {
+        switch frontDoor.screen(request, on: channel, hasDeclinedTLS: hasDeclinedTLS) {
         case .collect(let format, let caller):
             state = .collecting(format, caller)
         case .run(let caller):

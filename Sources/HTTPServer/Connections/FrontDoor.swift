@@ -62,7 +62,13 @@ package struct FrontDoor: Sendable {
     // MARK: On the event loop
 
     /// Authenticates before dispatching, so that unauthenticated clients learn nothing about the routes.
-    func screen(_ request: Request, on channel: any Channel) -> Step {
+    func screen(_ request: Request, on channel: any Channel, hasDeclinedTLS: Bool) -> Step {
+        if hasDeclinedTLS, !authenticator.admitsInClear(request) {
+            return .answer(
+                EarlyAnswer(
+                    answer: request.dialect.answer(.needsTLS),
+                    pause: request.shownKey == nil ? .zero : HTTPLimits.wrongKeyPause, closes: true, isStranger: true))
+        }
         if let answer = origins.preflight(request.method, request.headers) {
             return .answer(EarlyAnswer(answer: answer, closes: request.hasBody, isStranger: isStranger(.anonymous)))
         }
@@ -203,6 +209,9 @@ package struct FrontDoor: Sendable {
 
 extension Problem {
     package static let unknownPath = notFound("no such path: /openapi.json lists all paths")
+
+    static let needsTLS = badRequest(
+        "without TLS, this node takes only a POST with a key that may do nothing but send: make one on the Set-up page")
 
     static func unforeseen(id: String) -> Problem {
         Problem(kind: .internalError, detail: "the node's log has the reason under request id \(id)")

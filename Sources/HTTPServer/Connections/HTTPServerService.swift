@@ -3,7 +3,6 @@ import Logging
 import NIOCore
 import NIOHTTP1
 import NIOPosix
-import NIOSSL
 import ServiceLifecycle
 
 /// Runs the HTTP server in a service group and turns a failure to bind into a readable error.
@@ -81,7 +80,7 @@ package struct HTTPServerService: Service, CustomStringConvertible {
         Self.probeVanishedPeers(channel)
         let pipeline = channel.pipeline.syncOperations
         if let certificates {
-            try pipeline.addHandler(NIOSSLServerHandler(context: certificates.context))
+            try pipeline.addHandler(TLSChoice(certificates.context))
         }
         var limits = NIOHTTPDecoderLimitConfiguration()
         limits.maxHeaderFieldSize = HTTPLimits.headerFieldBytesMax

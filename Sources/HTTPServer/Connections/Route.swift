@@ -16,6 +16,8 @@ package final class Route: Hashable, Sendable {
         case upload
         /// The link in a message carries its own signature, so any page may open it.
         case link
+        /// Its senders speak no TLS.
+        case withoutTLS
     }
 
     package struct Operation: Sendable {

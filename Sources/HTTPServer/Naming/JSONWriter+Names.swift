@@ -8,6 +8,7 @@ extension JSONWriter {
         object { json in
             json.member("device_id", device.text)
             json.writeMembers(of: catalogue[device])
+            json.writeCalibration(in: catalogue[device])
             json.member("replaces", catalogue.fittings.lineage(of: device).first?.old.text)
             json.member("replaced_by", catalogue.fittings.exit(of: device)?.new.text)
             json.writeMetrics(of: device, in: catalogue)
@@ -21,6 +22,11 @@ extension JSONWriter {
         member("place", names.place)
         member(kindKey, names.kind)
         write(labelsOf: names)
+    }
+
+    package mutating func writeCalibration(in names: DeviceNames) {
+        member("calibrated", names.text(.calibrated))
+        member("calibration_due", names.text(.calibrationDue))
     }
 
     package mutating func writeMetrics(of device: DeviceID, in catalogue: NameCatalogue) {
@@ -45,6 +51,11 @@ extension JSONWriter {
         }
         member("holds_for", catalogue[series.device].text(.holdsFor(series.metric)))
         member("measures", catalogue[series.device].text(.measures(series.metric)))
+        if let service = catalogue[series.device].text(.service(series.metric)).flatMap({ ServicePlan($0) }) {
+            key("service")
+            write(service)
+            member("serviced", catalogue[series.device].text(.serviced(series.metric)))
+        }
         if let formula = catalogue.formulas[series.device]?[series.metric] {
             key("formula")
             write(formula)

@@ -52,9 +52,9 @@ struct AlarmActions: ActionService {
         }
         if kind == .unshelve, known.shelvedUntil == nil,
             case let plant = try await desk.hasStore ? plantKeeper.freshPlant() : plantKeeper.plant,
-            plant.shelvings(at: act.at).contains(where: { $0.covers(known.alert) })
+            plant.shelvings(at: act.at, on: plantKeeper.wallClock).contains(where: { $0.covers(known.alert) })
         {
-            return .refused("work was announced on this device or its place: end that work")
+            return .refused("work was announced on this device or its place: end that work, or change the calendar")
         }
         if let shown = try await joined(known) {
             act = AlarmAct(kind, by: name, at: act.at, note: note)

@@ -13,7 +13,8 @@ extension AlertPoll {
     ///   - givenUpAfter: Maximum age of a delivery that is still sent, in microseconds.
     ///   - typed: Adds their devices' metrics to silences.
     mutating func read(
-        from reader: AlarmReader, at now: Instant, plant: PlantState, targets: [String], givenUpAfter: Int64,
+        from reader: AlarmReader, at now: Instant, on clock: LocalClock, plant: PlantState, targets: [String],
+        givenUpAfter: Int64,
         typed: ([AnomalyEpisode]) async -> [AnomalyEpisode]
     ) async throws(StoreError) {
         mutes = plant.mutes(upTo: now)
@@ -44,9 +45,9 @@ extension AlertPoll {
             if let store = reader.store { try await readEpisodes(from: store, at: now, plant.names, typed: typed) }
         }
         // People's actions come last, so that a poll which has hung takes none of them back.
-        shelvings = try await reader.shelvings(at: now, in: plant)
+        shelvings = try await reader.shelvings(at: now, on: clock, in: plant)
         let age = request.isFull ? ReadingBatch.bufferedAgeMax : Self.justEndedFor
-        let ended = plant.shelvings(endedIn: now.advanced(byMicroseconds: -age)...now)
+        let ended = plant.shelvings(endedIn: now.advanced(byMicroseconds: -age)...now, on: clock)
         if request.isFull { furtherShelvings += ended } else { shelvings += ended }
         if !targets.isEmpty {
             let since = now.advanced(byMicroseconds: -2 * Alert.offDelayMax)
@@ -76,7 +77,8 @@ extension AlertPoll {
 
 extension AlarmSource {
     /// Those of single alarms, and of planned work.
-    func shelvings(at now: Instant, in plant: PlantState) async throws(StoreError) -> [Shelving] {
-        try await shelvings(at: now, limit: AlarmDesk.shelvingsMax).filter(plant.names.holds) + plant.shelvings(at: now)
+    func shelvings(at now: Instant, on clock: LocalClock, in plant: PlantState) async throws(StoreError) -> [Shelving] {
+        try await shelvings(at: now, limit: AlarmDesk.shelvingsMax).filter(plant.names.holds)
+            + plant.shelvings(at: now, on: clock)
     }
 }

@@ -23,6 +23,8 @@ struct AlertRole {
     let situation: SituationBoard
     let bulletins: BulletinWriter
     let deliveries: Deliveries
+    let dues: DueWatch
+    let replies: ReplyReader
     let logger: Logger
     private let clock = SystemClock()
 
@@ -36,7 +38,7 @@ struct AlertRole {
             settings.flock = flock()
             let alerts = Alerts(
                 settings: settings, poster: errands,
-                node: Alerts.Surroundings(
+                node: AlertSurroundings(
                     store: store, clock: clock, isSender: { standing.isSender }, flock: flock,
                     health: { await care.health() }, forecasts: { await comparisons.forecasts() },
                     peerNews: { await comparisons.peerNews($0) }, conditions: { await comparisons.conditions(of: $0) },
@@ -44,8 +46,11 @@ struct AlertRole {
                     note: { works in board.state.withLock { $0.workedAt = works ? clock.moment : nil } },
                     activeDevices: { await flockStatus.devicesOfFlock() }, subscribe: { feed.subscribe($0) },
                     plant: plantKeeper, link: { deliveries.link(for: $0) },
-                    audience: { audience.present }, desk: desk, situation: { situation.present }),
+                    audience: { audience.present }, desk: desk, situation: { situation.present },
+                    live: deliveries.telling.live),
                 seed: random.next(), logger: logger)
+            async let _: Void = dues.run(reportingTo: alerts)
+            async let _: Void = replies.run(beside: alerts)
             await alerts.run()
             return
         }

@@ -9,8 +9,8 @@ package struct AlertSending: Sendable {
     package var poster: any AlertPoster
     /// The same as `poster`, if its targets have rules and can change.
     package var receivers: Receivers?
-    package var publicURL: String?
-    package var language = Language.english
+    package var live = LiveSettings()
+    package var client = SideClient(version: "", environment: [:])
     package var heartbeat: Heartbeat?
 
     package init(

@@ -15,32 +15,6 @@ import Telemetry
 /// It drives `AlertCore`. All I/O runs in child tasks of `run`, which report back with events. The ring determines the
 /// sender, so alerting needs no lease (docs/develop/decisions/0019).
 actor Alerts {
-    /// The role's dependencies on its node.
-    struct Surroundings: Sendable {
-        var store: any Store
-        var clock: SystemClock
-        /// Whether the ring makes this node the sender.
-        var isSender: @Sendable () -> Bool
-        /// The flock's id; empty while no store has ever answered.
-        var flock: @Sendable () -> String
-        var health: @Sendable () async -> FlockHealth
-        var forecasts: @Sendable () async -> (all: [Forecast], isWhole: Bool)
-        var peerNews: @Sendable (PeerAlarms) async -> [PeerAlarm]
-        var conditions: @Sendable ([Series]) async -> SeriesConditions
-        /// Gives nil while the store does not answer.
-        var compose: @Sendable (Bulletin, AlertSettings) async -> [AlertDelivery]?
-        /// Hears after each look at the flock whether it works and can reach a person.
-        var note: @Sendable (_ isWorking: Bool) -> Void
-        var activeDevices: @Sendable () async -> Int
-        var subscribe: @Sendable (any LiveSink) -> Void
-        var plant: any PlantService
-        /// The address that acknowledges the alarm of a message, if the node can make one.
-        var link: @Sendable (AlertDelivery) -> String?
-        var audience: @Sendable () -> Audience
-        var desk: AlarmDesk
-        var situation: @Sendable () -> Situation = { Situation() }
-    }
-
     private enum Order: Sendable {
         case look(AlertPoll.Request)
         case record(UInt64, AlertChange)
@@ -55,7 +29,7 @@ actor Alerts {
     /// Maximum number of buffered batches of the live feed. Dropped episodes are later found in the store.
     static let heardMax = 64
 
-    private let node: Surroundings
+    private let node: AlertSurroundings
     private let poster: any AlertPoster
     private let logger: Logger
     private(set) var core: AlertCore
@@ -65,6 +39,7 @@ actor Alerts {
     private let heardInput: AsyncStream<LiveBatch>.Continuation
     /// Maximum age of a delivery that is still sent, in microseconds.
     private let deliveriesSent: Int64
+    private let wallClock: LocalClock
     /// The store's deletion count when tombstones were last read.
     private var deletionsKnown: Int64?
     private var listener: AlertListener?
@@ -75,13 +50,13 @@ actor Alerts {
     private var countedAt: Moment?
     private let counts = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
 
-    init(settings: AlertSettings, poster: any AlertPoster, node: Surroundings, seed: UInt64, logger: Logger) {
+    init(settings: AlertSettings, poster: any AlertPoster, node: AlertSurroundings, seed: UInt64, logger: Logger) {
         self.node = node
         self.poster = poster
         self.logger = logger
         log = AlertLog(logger: logger, poster: poster)
         core = AlertCore(settings: settings, seed: seed)
-        deliveriesSent = settings.limits.givenUpAfter
+        (deliveriesSent, wallClock) = (settings.limits.givenUpAfter, settings.clock)
         // Bounded by the core, which has at most one poll, one write and a few posts in flight.
         (orders, ordersInput) = AsyncStream.makeStream()
         (heard, heardInput) = AsyncStream.makeStream(bufferingPolicy: .bufferingOldest(Self.heardMax))
@@ -107,7 +82,11 @@ actor Alerts {
     private func tickAlways() async {
         while (try? await Task.sleep(for: Self.tickPeriod)) != nil {
             follow(isSender: node.isSender())
-            let audience = node.audience()
+            let (audience, live) = (node.audience(), node.live.values)
+            if (live.language, live.publicURL ?? "") != (core.settings.language, core.settings.publicURL ?? "") {
+                core.settings.language = live.language
+                core.settings.publicURL = live.publicURL
+            }
             step(audience == core.settings.audience ? .tick : .receivers(audience))
         }
     }
@@ -200,10 +179,20 @@ actor Alerts {
 
     // MARK: Driving the core
 
+    var unseenTargets: Set<String> { core.unseenTargets(at: node.clock.instant) }
+
+    func take(reportOf source: some ConditionSource) {
+        order(core.handle(reportOf: source, now: node.clock.moment, at: node.clock.instant))
+    }
+
     private func step(_ event: AlertCore.Event) {
         let plant = node.plant.plant
         if plant.isKnown { (core.names, core.valueLimits) = (plant.names, plant.limitIndex.in(node.situation())) }
-        for effect in core.handle(event, now: node.clock.moment, at: node.clock.instant) {
+        order(core.handle(event, now: node.clock.moment, at: node.clock.instant))
+    }
+
+    private func order(_ effects: [AlertCore.Effect]) {
+        for effect in effects {
             switch effect {
             case .look(let request): ordersInput.yield(.look(request))
             case .record(let number, let change): ordersInput.yield(.record(number, change))
@@ -286,7 +275,7 @@ actor Alerts {
         do {
             // `AlertLimits.holdBack` counts on a poll having every mute that any node has confirmed.
             try await look.read(
-                from: reader, at: node.clock.instant,
+                from: reader, at: node.clock.instant, on: wallClock,
                 plant: reader.store == nil ? node.plant.plant : node.plant.freshPlant(),
                 targets: (poster.targets + node.audience().removed).map(\.id),
                 givenUpAfter: deliveriesSent

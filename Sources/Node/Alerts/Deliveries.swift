@@ -1,5 +1,6 @@
 import Alerting
 import Core
+import Messages
 import Plant
 import Platform
 import Ports
@@ -93,11 +94,12 @@ struct Deliveries: DeliveryService {
     }
 
     func link(for delivery: AlertDelivery) -> String? {
-        guard !delivery.key.event.isEnd, let base = telling.publicURL, let priority = delivery.priority,
+        guard !delivery.key.event.isEnd, let priority = delivery.priority,
             let key = linkKey.withLock({ $0 })
         else { return nil }
-        let token = LinkToken(delivery, priority, hasOlderNodes: plantKeeper.hasOlderNodes)
-        return base + "/seen/" + token.text(signedWith: key)
+        let token = LinkToken(delivery, priority, hasOlderNodes: plantKeeper.hasOlderNodes).text(signedWith: key)
+        return telling.receivers?.replyTopic(of: delivery.key.target)?.link(with: token)
+            ?? telling.live.values.publicURL.map { $0 + "/seen/" + token }
     }
 
     func link(_ token: String) async throws(StoreError) -> SeenLink? {
@@ -109,8 +111,10 @@ struct Deliveries: DeliveryService {
         let names = plantKeeper.names
         var link = token.link(of: target.name, hasOlderNodes: plantKeeper.hasOlderNodes)
         if let alert = try await desk.alarms(AlarmQuery(id: token.alarm, limit: 1)).first?.alert {
-            let own = audience.alertSettings.part(of: alert, for: target, names: names)
-            link.concernsOthers = !Set(own).isSuperset(of: alert.concerned(by: names))
+            let settings = audience.alertSettings
+            let own = Set(settings.part(of: alert, for: target, names: names))
+            link.concernsOthers =
+                !own.isSuperset(of: alert.concerned(by: names)) || settings.conceals(alert, from: target)
             link.messages = try await desk.read { try await $0.deliveries(of: [alert.id]) }.filter {
                 $0.key.target == target.id
             }

@@ -19,8 +19,9 @@ package final class NodeAudience: Sendable {
 
     var alertSettings: AlertSettings {
         var alerting = AlertSettings(targets: [], node: settings.name)
-        (alerting.limits, alerting.audience, alerting.publicURL) = (telling.limits, present, telling.publicURL)
-        (alerting.clock, alerting.language) = (settings.wallClock, telling.language)
+        let live = telling.live.values
+        (alerting.limits, alerting.audience, alerting.publicURL) = (telling.limits, present, live.publicURL)
+        (alerting.clock, alerting.language) = (settings.wallClock, live.language)
         return alerting
     }
 

@@ -1,6 +1,6 @@
 import Foundation
 import HTTPClient
-package import Messages
+import Messages
 import Pipeline
 import Platform
 package import Ports
@@ -9,14 +9,12 @@ package import Telemetry
 
 /// Calls a dead man's switch, which tells a person when the calls stop.
 package final class Heartbeat: TroubleSource {
-    private let address: ReceiverAddress
+    private let live: LiveSettings
     private let every: Duration
-    private let agent: String
-    private let client: HTTPClient
+    private let client: SideClient
     /// Why the last call failed.
     private let failure = Mutex<String?>(nil)
 
-    private static let timeout = Duration.seconds(10)
     private static let answerBytesMax = 64 << 10
     /// Alertmanager keeps the alert for this many periods.
     private static let periodsKept: Int64 = 3
@@ -26,17 +24,12 @@ package final class Heartbeat: TroubleSource {
     private static let workedKept: Int64 = 5_000_000
     private static let beatRetry: Int64 = 10_000_000
 
-    /// - Parameter address: a plain webhook, or Alertmanager.
-    package init(_ address: ReceiverAddress, every: Duration, version: String, environment: [String: String]) {
-        (self.address, self.every, agent) = (address, every, "starling/\(version)")
-        var settings = HTTPClient.Settings()
-        // No redirect is followed, because a sign-in page would answer 200 in place of the switch.
-        settings.environment = environment
-        client = HTTPClient(settings)
+    package init(_ live: LiveSettings, every: Duration, client: SideClient) {
+        (self.live, self.every, self.client) = (live, every, client)
     }
 
     package func troubles(at time: Instant) -> [Trouble] {
-        guard let reason = failure.withLock({ $0 }) else { return [] }
+        guard let reason = failure.withLock({ $0 }), let address = live.values.heartbeat else { return [] }
         return [
             Trouble(
                 .receiver, of: "--heartbeat", .medium, after: Self.patience,
@@ -45,16 +38,13 @@ package final class Heartbeat: TroubleSource {
     }
 
     /// Makes one request from this node. The words of the answer say why the switch has not taken it.
-    func call(at time: Instant) async -> PostAnswer {
+    func call(at time: Instant) async -> PostAnswer? {
+        guard let address = live.values.heartbeat else { return nil }
         let request = address.heartbeat(until: time.advanced(byMicroseconds: Self.periodsKept * every.microseconds))
-        var call = HTTPCall(
-            request.contentType == nil ? .get : .post, request.url, timeout: Self.timeout,
-            answerBytesMax: Self.answerBytesMax)
-        (call.body, call.bodyTimeout, call.headers) = (request.body, .seconds(1), [("user-agent", agent)])
-        if let type = request.contentType { call.headers.append(("content-type", type)) }
-        if let authorization = address.authorization { call.headers.append(("authorization", authorization)) }
         do {
-            let answer = try await client.send(call)
+            let answer = try await client.send(
+                request, authorization: address.authorization, answerBytesMax: Self.answerBytesMax,
+                bodyTimeout: .seconds(1))
             var words = ""
             // Healthchecks answers 200 for a check that does not exist.
             if answer.body.starts(with: "OK (not found)".utf8) { words = "it knows no such check" }
@@ -79,11 +69,13 @@ package final class Heartbeat: TroubleSource {
         board.watch(self)
         var query = LatestQuery()
         query.limit = 1
-        var dueAt = clock.moment
+        var (dueAt, known) = (clock.moment, live.values.heartbeat)
         while (try? await Task.sleep(for: min(Self.beatLook, every / 4))) != nil {
             let now = clock.moment
-            guard standing.isSender else {
+            let isNew = exchange(&known, with: live.values.heartbeat) != known
+            guard standing.isSender, known != nil, !isNew else {
                 failure.withLock { $0 = nil }
+                if isNew { dueAt = now }
                 continue
             }
             guard dueAt <= now, let workedAt = board.state.withLock({ $0.workedAt }),
@@ -93,6 +85,5 @@ package final class Heartbeat: TroubleSource {
                 await !readings.latest(query).devices.isEmpty ? note(await errands.beat(at: clock.instant)) : false
             dueAt = now.advanced(byMicroseconds: min(every.microseconds, isTaken ? .max : Self.beatRetry))
         }
-        await client.close()
     }
 }

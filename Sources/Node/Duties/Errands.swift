@@ -40,7 +40,10 @@ final class Errands: AlertPoster {
 
     var targets: [AlertTarget] { telling.poster.targets }
 
-    func close() async { await telling.poster.close() }
+    func close() async {
+        await telling.poster.close()
+        await telling.client.close()
+    }
 
     func beat(at time: Instant) async -> PostAnswer {
         let key = AlertDelivery.Key(alert: "", event: .start, target: Self.heartbeat)
@@ -80,7 +83,9 @@ final class Errands: AlertPoster {
         (targets + (telling.receivers?.ofStore.removed ?? [])).first { $0.id == id }
     }
 
-    private func knows(_ id: String) -> Bool { id == Self.heartbeat ? telling.heartbeat != nil : target(id) != nil }
+    private func knows(_ id: String) -> Bool {
+        id == Self.heartbeat ? telling.live.values.heartbeat != nil : target(id) != nil
+    }
 
     private func request(_ delivery: AlertDelivery, at time: Instant) async -> PostAnswer? {
         delivery.key.target == Self.heartbeat

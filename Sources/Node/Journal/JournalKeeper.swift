@@ -19,6 +19,8 @@ struct JournalKeeper: JournalService {
     let intake: any IntakeService
     private let clock = SystemClock()
 
+    /// Recurring work is listed for so many microseconds ahead: if the query has no end, and at most.
+    private static let workAhead = (usual: CalendarUnit.day.length, most: 31 * CalendarUnit.day.length)
     private static let restudyPage = 5_000
     private static let adoptPatience = Duration.seconds(3)
     private static let ownerPatience = Duration.seconds(10)
@@ -26,9 +28,19 @@ struct JournalKeeper: JournalService {
 
     func journal(_ query: JournalQuery) async throws(StoreError) -> [JournalEntry] {
         let plant = plantKeeper.plant
-        return try await store.journal(query).followingPlaces(in: plant).map(plant.today).filter {
+        let stored = try await store.journal(query).followingPlaces(in: plant).map(plant.today).filter {
             query.withWithdrawn || $0.withdrawal == nil
         }
+        guard case let recurring = try await recurringWork(query, in: plant), !recurring.isEmpty else { return stored }
+        return Array((stored + recurring).sorted { $0.span.lowerBound > $1.span.lowerBound }.prefix(query.limit))
+    }
+
+    private func recurringWork(_ query: JournalQuery, in plant: PlantState) async throws(StoreError) -> [JournalEntry] {
+        guard query.kinds.contains(.work), query.id == nil, query.from < query.to else { return [] }
+        let ahead = query.to == .distantFuture ? Self.workAhead.usual : Self.workAhead.most
+        let end = min(query.to, max(query.from, clock.instant).advanced(byMicroseconds: ahead))
+        return try await PastCalendars(plant, from: plantKeeper)
+            .work(touching: max(query.from, .epoch)...max(end, .epoch), on: plantKeeper.wallClock).filter(query.admits)
     }
 
     func add(_ entry: JournalEntry) async throws(StoreError) -> JournalEntry? {

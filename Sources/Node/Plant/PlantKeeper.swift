@@ -20,6 +20,8 @@ package final class PlantKeeper: PlantService {
 
     let book: PlantBook
     let courier: PlantCourier
+    /// That of the plant's calendars.
+    let wallClock: LocalClock
     private let node: String
     private let peers: Peers
     private let neighbourhood: Node.Networking?
@@ -36,6 +38,7 @@ package final class PlantKeeper: PlantService {
         let saved = PlantCopy([released?.read()].compactMap(\.self) + (file?.read() ?? []))
         if file?.isDamaged == true { LocalCopy.warn(ofUnreadable: "plant", logger) }
         (self.store, node, self.peers, self.neighbourhood) = (store, settings.name, peers, neighbourhood)
+        wallClock = settings.wallClock
         home = NodeHome(saved.plant, file: file, released: released, roles: roles, peers: peers, logger: logger)
         book = PlantBook(store: store, home: home, saved: saved, seed: .random(in: .min ... .max))
         courier = PlantCourier(book: book, peers: peers, flock: neighbourhood?.file.flock)

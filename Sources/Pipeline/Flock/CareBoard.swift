@@ -55,6 +55,8 @@ package final class CareBoard: Sendable {
         state.withLock { $0.losses = $0.losses.filter { $0.trouble.key != loss.key } + [(loss, clock.moment)] }
     }
 
+    package func forgetBackups() { state.withLock { ($0.makesBackups, $0.lastBackup) = (false, nil) } }
+
     /// Says that this node makes backups, and when its newest one was made.
     package func note(lastBackup: Instant?) {
         state.withLock { ($0.makesBackups, $0.lastBackup) = (true, lastBackup) }

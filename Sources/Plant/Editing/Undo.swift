@@ -3,7 +3,8 @@ package import Telemetry
 
 extension PlantDraft {
     /// Puts back what a change has replaced, unless a later change has edited one of those settings.
-    /// - Parameter later: The changes since. They tell a key or a person from a later one of the same name.
+    /// - Parameter later: The changes since, at least those of its `undoSubjects`. They tell a key or a person from a later one of
+    ///   the same name, and what the id of a reused sensor meant.
     package mutating func undo(_ change: PlantChange, later: [PlantChange] = []) throws(PlantRefusal) {
         undoes = change.id
         if change.since < change.at { (since, reason) = (change.since, "undone: " + change.reason) }
@@ -35,6 +36,7 @@ extension PlantDraft {
         setKeepingRules(values.filter { $0.key.kind == NameEntry.kind })
         follow(values.filter { followed.contains($0.key) })
         set(values)
+        for limit in change.formerLimits { FittingCourse.keep(limit, asBefore: change, later: later, in: &self) }
         guard !keys.isEmpty else { throw PlantChange.nothingToUndo }
         if let fault = formulaFault { throw .conflict("the formula \(fault): remove the other formula first") }
     }
@@ -58,6 +60,16 @@ extension PlantDraft {
 extension PlantChange {
     fileprivate static let nothingToUndo = PlantRefusal.conflict(
         "this change left nothing to put back, as with a password, an address or a mute that is over: enter it again")
+
+    fileprivate var formerLimits: [AlarmLimit] {
+        edits.filter { $0.key.kind == AlarmLimit.kind }.compactMap { AlarmLimit($0.key, $0.old) }
+    }
+
+    /// The subjects whose later changes decide what an undo does.
+    package var undoSubjects: [String] {
+        edits.filter { SetupKind(rawValue: $0.key.kind) != nil }.map(\.key.subject)
+            + formerLimits.compactMap(\.device?.text)
+    }
 
     /// Why nobody can undo this change, whatever else they undo first.
     package func lastingRefusal(at time: Instant) -> PlantRefusal? {

@@ -64,6 +64,23 @@ package struct FittingCourse {
         }
     }
 
+    /// Lets a limit that an undo has put back mean the equipment that it meant then, although its sensor now serves elsewhere.
+    static func keep(
+        _ limit: AlarmLimit, asBefore change: PlantChange, later: [PlantChange], in draft: inout PlantDraft
+    ) {
+        let records = limit.device.flatMap { draft.plant.fittingRecords[$0] } ?? []
+        guard !records.contains(where: { $0.fitting.keptLimits.contains(limit.id) }) else { return }
+        let edits = later.sorted { $0.id < $1.id }.flatMap(\.edits)
+        let keeper = records.sorted { $0.fitting.entered < $1.fitting.entered }.first { record in
+            guard record.withdrawal == nil, let reused = record.fitting.reused else { return false }
+            let then = edits.first { $0.key == record.key }.flatMap { FittingRecord($0.key, $0.old) }
+            return change.at < reused || then?.fitting.keptLimits.contains(limit.id) == true
+        }
+        guard var keeper else { return }
+        keeper.fitting.keptLimits.insert(limit.id)
+        draft.follow([keeper.key: keeper.factValue])
+    }
+
     /// Gives the place back to the old sensor, with the limits that were set for the new one meanwhile.
     mutating func withdraw(in draft: inout PlantDraft) throws(PlantRefusal) {
         let fittings = draft.plant.names.fittings

@@ -34,9 +34,20 @@ struct Inheritance {
             return match.forward == nil ? NameEntry(fitting.new, field, text, isDiscovered: match.newUnit.isEmpty) : nil
         case .valid:
             return ValidRange(text)?.converted(match.forward).map { NameEntry(fitting.new, field, $0.text) }
-        case .formula: return Formula(text).flatMap(formula).map { NameEntry(fitting.new, field, $0.text) }
+        case .formula:
+            return Formula(text).flatMap { formula($0) ?? namingOldSensor($0) }.map {
+                NameEntry(fitting.new, field, $0.text)
+            }
+        case .service: return ServicePlan(text).map { NameEntry(fitting.new, field, $0.converted(match.forward).text) }
         default: return NameEntry(fitting.new, field, text)
         }
+    }
+
+    /// A term that names a sensor follows it to its successor, and converts that one's unit back. Only a joint formula has such.
+    private func namingOldSensor(_ old: Formula) -> Formula? {
+        guard old.isJoint, old.ownOperands.allSatisfy({ fitting.matches[old: $0].new != nil }) else { return nil }
+        let terms = old.terms.map { Formula.Term($0.metric, of: $0.device ?? fitting.old) }
+        return Formula(old.operation, terms: terms, scale: old.scale, offset: old.offset)
     }
 
     /// The formula that gives the same result from the new metrics; nil if there is none.

@@ -34,6 +34,22 @@ package struct PastCalendars: Sendable {
         }
     }
 
+    /// The recurring work that touches a range, as far as its calendar was in force.
+    package func work(touching range: ClosedRange<Instant>, on clock: LocalClock) -> [JournalEntry] {
+        versions.flatMap { place, own in
+            own.filter { !$0.calendar.work.isEmpty && $0.span.overlaps(range) }.flatMap { span, calendar in
+                let times = range.clamped(to: span.lowerBound...span.upperBound)
+                let around = versions.around(place).joined().filter { $0.span.overlaps(span) }.map(\.calendar)
+                return calendar.work(touching: times, around, on: clock).compactMap { entry -> JournalEntry? in
+                    var part = entry
+                    part.span = entry.span.clamped(to: span)
+                    if part.span.lowerBound != entry.span.lowerBound { part.id += "-" + span.lowerBound.member }
+                    return part.span.isEmpty ? nil : part
+                }
+            }
+        }
+    }
+
     /// The calendars of a posting's place and of those around it, for each time in which they stayed the same.
     package func of(_ posting: Posting) -> [(span: Range<Instant>, calendars: [PlaceCalendar])] {
         let own = posting.home.areas.flatMap { versions[$0] ?? [] }

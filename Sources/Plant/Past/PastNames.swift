@@ -48,7 +48,9 @@ package struct PastNames: Sendable {
             timelines[key] = zip(own, own.dropFirst().map(\.old) + [today]).reduce(into: Timeline(own[0].old)) {
                 $0.set($1.1, from: $1.0.since)
             }
-            edits += own.filter { !$0.isGift && $0.entry.field.decidesLog }
+            edits += own.filter {
+                !$0.isGift && ($0.entry.field.decidesLog || $0.isBackdated && $0.entry.field.isOfCalibration)
+            }
         }
         edits.sort { ($0.remark.at, $0.entry.key) < ($1.remark.at, $1.entry.key) }
     }
@@ -107,13 +109,16 @@ extension Fitting {
 }
 
 extension NameField {
-    /// People import first and name afterwards. But a valid range or a holding could take warm hours out of a log.
+    /// People import first and name afterwards. But a valid range or a holding could take warm hours out of a log,
+    /// and a calibration is none of the months before it.
     fileprivate var reachesBack: Bool {
         switch self {
-        case .valid, .holdsFor: false
+        case .valid, .holdsFor, .calibrated, .calibrationDue: false
         default: true
         }
     }
+
+    fileprivate var isOfCalibration: Bool { self == .calibrated || self == .calibrationDue }
 
     var decidesLog: Bool {
         switch self {

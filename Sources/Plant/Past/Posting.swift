@@ -57,7 +57,8 @@ package struct Posting: Sendable {
     ) async throws(Failure) -> [Posting] {
         let metric = series.metric
         let parting: [NameField] = [.place, .unit(metric), .holdsFor(metric), .measures(metric), .kind]
-        let fields = parting + [.name, .metricName(metric), .valid(metric), .role(metric)]
+        let fields =
+            parting + [.name, .metricName(metric), .valid(metric), .role(metric), .calibrated, .calibrationDue]
         let timelines = Dictionary(uniqueKeysWithValues: fields.map { ($0, past.timeline($0, of: series.device)) })
         let homes = past.homes(of: series.device)
         return try await services(of: series, fittings, first).flatMap { service in

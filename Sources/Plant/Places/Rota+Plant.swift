@@ -32,9 +32,14 @@ extension Rota: PlantSetting {
 }
 
 extension PlantState {
-    /// A place that takes the path of an empty one can meet that one's rota. The greater id is the newer, and counts.
-    package var rotas: [Place: Rota] {
-        Dictionary(all(Rota.self).map { (Place($0.place), $0) }) { $0.id > $1.id ? $0 : $1 }
+    package var rotas: [Place: Rota] { all(Rota.self).byPlace }
+
+    /// The names of each person's receivers, by the folded name.
+    package var phones: [String: Set<String>] {
+        facts.all(of: SetupKind.receiver.rawValue).reduce(into: [:]) { phones, fact in
+            guard let person = fact.value["person"] else { return }
+            phones[SetupKind.folded(person), default: []].insert(fact.key.subject)
+        }
     }
 }
 

@@ -61,7 +61,10 @@ package struct DraftLosses: Sendable {
         case NameEntry.kind:
             guard let field = NameField(metric: key.metric, field: key.field) else { return [] }
             if case .roleRule = field { return nil }
-            return field.canEndWatches(from: old, to: new) ? [DeviceID(unchecked: key.subject)] : []
+            guard field.canEndWatches(from: old, to: new) else { return [] }
+            let device = DeviceID(unchecked: key.subject)
+            let results = field.metric.map { before.plant.names.jointResults(of: Series(device: device, metric: $0)) }
+            return [device] + (results ?? []).map(\.device)
         case Mute.kind:
             guard let mute = after.plant.mutes[key], mute.until == nil else { return [] }
             return mute.scope.device.map { [$0] }
@@ -123,7 +126,7 @@ package struct DraftLosses: Sendable {
             (loss.intended, loss.cover) = (loss.cover, Cover())
             return back.cover.isEmpty ? [loss] : [loss, back]
         }
-        if before.formula(of: series) != nil, after.formula(of: series) == nil {
+        if before.isDerived(series), !after.isDerived(series) {
             loss = Loss(series, former, isUnfed: true)
         }
         if borrowed.contains(series.device) { loss.cover = former }
@@ -188,7 +191,8 @@ extension NameField {
     func canEndWatches(from old: FactValue, to new: FactValue) -> Bool {
         guard old.isRemoved else { return true }
         return switch self {
-        case .name, .place, .label, .metricName, .unit, .sentUnit, .state, .source, .alias, .fixedTime, .measures:
+        case .name, .place, .label, .metricName, .unit, .sentUnit, .state, .source, .alias, .fixedTime, .measures,
+            .service, .serviced, .calibrated, .calibrationDue:
             false
         case .holdsFor: new["text"].flatMap { Holding($0) }?.hidesSilence == true
         case .role, .presetRole: new["text"] == SeriesRole.dropped.rawValue

@@ -102,6 +102,6 @@ package struct FormerSettings: Sendable {
 }
 
 extension FactKey {
-    /// The kinds that tell what was watched. Nobody edits them.
-    static let recordKinds: Set = [WatchPage.kind, AlertFlags.kind, OverwrittenValues.kind]
+    /// The kinds that tell what was watched or counted. Nobody edits them.
+    static let recordKinds: Set = [HoursTally.kind, WatchPage.kind, AlertFlags.kind, OverwrittenValues.kind]
 }

@@ -82,10 +82,14 @@ extension [Loss] {
 }
 
 extension Protection {
-    /// What goes with these devices when a person deletes or retires them.
+    /// What goes with these devices when a person deletes or retires them, also the results that they feed on others.
     package func losses(without inventory: Inventory) -> [Loss] {
         var protection = self
-        return inventory.sortedDevices.flatMap { series(of: $0, in: inventory) }.compactMap { series in
+        let own = inventory.sortedDevices.flatMap { series(of: $0, in: inventory) }
+        let fed = Set(own.flatMap(plant.names.jointResults)).subtracting(own).filter {
+            fittings.takeovers(from: $0.device).isEmpty
+        }
+        return (own + fed.sorted()).compactMap { series in
             var loss = Loss(series, protection.cover(of: series), isUnfed: true)
             loss.intended = loss.cover
             return loss.cover.isEmpty ? nil : loss

@@ -115,6 +115,11 @@ package struct Protection: Sendable {
 
     func formula(of series: Series) -> Formula? { plant.names.formulas[series.device]?[series.metric] }
 
+    /// Whether the series has a formula, and none of its operands is dropped.
+    func isDerived(_ series: Series) -> Bool {
+        plant.names.formula(of: series).map { !$0.operands.contains(where: plant.names.isDropped) } ?? false
+    }
+
     /// Those that a valid reading can break.
     private func bounds(of limit: AlarmLimit, on series: Series) -> [Watch.Bound] {
         let valid = plant.names.roles.validRange(of: series)

@@ -6,7 +6,7 @@ extension Alert {
     /// How far a part's start may be from its leader's, in microseconds.
     package static let partsWithin: Int64 = 3_600_000_000
 
-    package var mayLead: Bool { episode.kind == .anomaly && episode.strand != .forecast }
+    package var mayLead: Bool { episode.kind == .anomaly && episode.strand != .forecast && what != .due }
     /// A limit and a contact each say something that a person has to know by name.
     package var mayBePart: Bool { mayLead && what != .limit && what != .contact }
 }

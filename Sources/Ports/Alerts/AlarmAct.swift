@@ -103,6 +103,7 @@ extension Alarm {
                 """
         }
         if alert.what == .forecast { return "this alarm is a forecast: acknowledge it, or change the limit" }
+        if alert.what == .due { return "this alarm ends when you enter the calibration or the service" }
         if alert.what == .peers {
             return """
                 this alarm compares the series with its peers: take the device out of its group, or give the metric the \
@@ -130,6 +131,8 @@ extension Alarm {
         case .shelve where alert.what == .forecast:
             return .refused(
                 "shelving would also hold back the alarm of the limit itself: acknowledge the forecast instead")
+        case .shelve where alert.what == .due:
+            return .refused("shelving would hold back all alarms of the device: acknowledge this one instead")
         case .unshelve where shelvedUntil == nil: return .done(self)
         case .unacknowledge where isAccepted: return .refused("this alarm was accepted as normal: reopen it instead")
         case .unacknowledge where holding == nil: return .done(self)

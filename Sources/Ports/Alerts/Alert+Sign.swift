@@ -15,7 +15,7 @@ extension Alert {
     package var offDelay: Int64 {
         guard episode.kind == .anomaly, episode.ending != .deleted else { return 0 }
         return switch what {
-        case .silence, .pattern, .peers, .forecast, .system: 0
+        case .silence, .pattern, .peers, .forecast, .due, .system: 0
         case .limit: 60_000_000
         case .together, .drift: Self.offDelayMax
         case .far, .level, .contact, .stuck: episode.usual.isEmpty || episode.finding.isRetired ? 0 : 600_000_000

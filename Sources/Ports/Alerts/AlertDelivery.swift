@@ -124,6 +124,8 @@ package struct DeliveryStatus: Hashable, Sendable {
     /// When the message was sent or last tried, or until when it waits. Nil if that is unknown.
     package let at: Instant?
     package let detail: String
+    /// Whether a rota holds the alarm back. The detail then names only the rota's place.
+    package var isOfRota = false
 
     package init(_ receiver: String, _ state: State, at: Instant? = nil, _ detail: String = "") {
         self.receiver = receiver

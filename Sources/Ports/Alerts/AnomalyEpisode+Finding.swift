@@ -85,7 +85,7 @@ extension AnomalyEpisode {
     /// The range that the value has left, and the change that counts as a move. Nil where the value says nothing:
     /// that of a counter is a total, but its usual range describes the rate.
     private var measure: (range: ClosedRange<Double>, step: Double)? {
-        guard kind != .silence, strand != .forecast else { return nil }
+        guard kind != .silence, strand != .forecast, finding.sign != .due else { return nil }
         let width = finding.usual.first.map { $0.upperBound - $0.lowerBound } ?? 0
         if let bound = finding.bound, bound.isFinite {
             return (bound...bound, width > 0 ? width : Self.boundShare * max(1, abs(bound)))

@@ -22,6 +22,16 @@ package struct SeenLink: Hashable, Sendable {
     package var messages: [AlertDelivery] = []
     private let told: Told?
 
+    private static let tokensMax = 20
+
+    /// The tokens in a link. That of a joint reminder has several.
+    package static func tokens(in text: String) -> [String] {
+        text.split(separator: "~").prefix(tokensMax).map(String.init)
+    }
+
+    /// Who has acknowledged the alarm, for the record.
+    package var author: String { "\(receiver) (link)" }
+
     package init(alarm: AlertID, priority: AlarmPriority, receiver: String, told: Told? = nil) {
         self.told = told
         self.alarm = alarm

@@ -113,9 +113,7 @@ extension Circumstance {
     fileprivate func writeMembers(to json: inout JSONWriter) {
         json.member("device_id", device?.text)
         json.member("type", metric.text)
-        if !test.states.isEmpty { json.member("is", test.states) }
-        json.member("low", test.low)
-        json.member("high", test.high)
+        test.writeMembers(to: &json)
         json.member("after", settling > 0 ? Mute.text(settling) : nil)
         json.member("at_most", restMax.map(Mute.text) ?? (Self.isDefrost(metric, test) ? Self.endless : nil))
     }
@@ -133,10 +131,16 @@ extension Circumstance {
 }
 
 extension Circumstance.Test {
-    fileprivate init<Written: WrittenObject>(_ written: Written) throws(Written.Fault) {
+    func writeMembers(to json: inout JSONWriter) {
+        if !states.isEmpty { json.member("is", states) }
+        json.member("low", low)
+        json.member("high", high)
+    }
+
+    init<Written: WrittenObject>(_ written: Written) throws(Written.Fault) {
         let (states, low, high) = (try written.words("is"), try written.number("low"), try written.number("high"))
         guard (states == nil) == (low != nil || high != nil) else {
-            throw written.fault(in: "is", "or else low or high is required in `while`")
+            throw written.fault(in: "is", "or else low or high is required, but not both")
         }
         if let states, !(1...StateWord.countMax).contains(states.count) || !states.allSatisfy(StateWord.isValid) {
             throw written.fault(in: "is", "must be a list of 1 to \(StateWord.countMax) states, such as [\"running\"]")

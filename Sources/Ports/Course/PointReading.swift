@@ -19,6 +19,8 @@ package struct PointReading {
     private let unit: String
     private let archive: any ArchiveService
 
+    private static let pageMax = 5_000
+
     /// - Parameter isMeter: Whether to read it as a total if neither a person nor the detector knows better.
     package init(_ series: Series, in range: Range<Instant>, _ node: any NodeService, isMeter: Bool = false)
         async throws(StoreError)
@@ -42,6 +44,30 @@ package struct PointReading {
                     sieve: history.sieve(usual, for: measure),
                     course: Course(holding: terms.holding, lastHeard: row?.lastHeard), measure: measure,
                     formerUnit: terms.formerUnit, unitSpan: unitSpan))
+        }
+    }
+
+    /// Passes on the time for which each value held, oldest first.
+    /// - Parameter take: Also gets the range of the part that is being read. Each part begins with the stays before that.
+    package func forEachStay(at now: Instant, _ take: (Course.Stay, _ range: Range<Instant>) throws -> Void)
+        async throws
+    {
+        for part in parts {
+            var (course, sieve, page) = (part.course, part.sieve, [HistoryPoint]())
+            repeat {
+                try Task.checkCancellation()
+                page = try await archive.history(
+                    of: series, from: part.window.lowerBound, to: part.window.upperBound, after: page.last,
+                    limit: Self.pageMax)
+                for one in page {
+                    if sieve.isError(one.value, at: one.time) {
+                        course.takeError(at: one.time)
+                    } else if let stay = course.take(one.value, at: one.time) {
+                        try take(stay, part.range)
+                    }
+                }
+            } while page.count == Self.pageMax
+            if let stay = course.finish(at: now) { try take(stay, part.range) }
         }
     }
 

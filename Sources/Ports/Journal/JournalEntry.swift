@@ -16,7 +16,7 @@ package struct JournalEntry: Hashable, Sendable {
         case retention
         /// `link` is the digest of a signed log, and `body` the log. Only a query by id reads that.
         case signature
-        /// The alarms of a device or a place are not sent during the span.
+        /// The alarms of a device or a place are not sent during the span. If it recurs, `link` is the id of its calendar.
         case work
         /// `link` is the id of the new device.
         case replacement
@@ -90,6 +90,8 @@ package struct JournalEntry: Hashable, Sendable {
         return metric.map { $0 == other } ?? time.microseconds(since: span.lowerBound).isMultiple(of: Self.strikeStep)
     }
 
+    package var isRecurring: Bool { kind == .work && link != nil }
+
     /// Its device, or else the devices of its place.
     package var selector: Selector {
         if let device { return Selector(devices: [GlobPattern(literal: device.text)]) }
@@ -160,19 +162,4 @@ package protocol JournalService: Sendable {
     /// Deletes readings of one series, and notes that in the audit.
     /// - Returns: their number.
     func delete(_ choice: ReadingChoice, by name: String) async throws(StoreError) -> Int
-}
-
-extension [JournalEntry] {
-    /// What this planned work amounts to for each of its devices.
-    package func shelvings(at now: Instant, _ names: NameCatalogue) -> [Shelving] {
-        filter { $0.span.contains(now) }.flatMap { work in
-            let selector = work.selector
-            let devices =
-                work.device.map { names.fittings.holders(of: $0, namedAt: work.remark.at).map(\.device) }
-                ?? names.places.filter { selector.covers(place: $0.value) }.map(\.key)
-            return devices.map {
-                Shelving(device: $0, since: work.span.lowerBound, until: work.span.upperBound, remark: work.remark)
-            }
-        }
-    }
 }

@@ -13,6 +13,8 @@ package struct DeviceNames: Hashable, Sendable {
         var holdsFor: String?
         var measures: String?
         package var formula: String?
+        package var service: String?
+        var serviced: String?
     }
 
     package private(set) var name: String?
@@ -20,7 +22,7 @@ package struct DeviceNames: Hashable, Sendable {
     package private(set) var kind: String?
     package private(set) var labels: [LabelKey: String] = [:]
     package private(set) var metrics: [Metric: OfMetric] = [:]
-    /// The fields that only nodes read.
+    /// The fields that describe the sender, so that no successor takes them over.
     private var notes: [NameField: String] = [:]
 
     package init() {}
@@ -28,8 +30,8 @@ package struct DeviceNames: Hashable, Sendable {
     package var isEmpty: Bool { !hasNames && notes.isEmpty }
     /// Whether there is anything to show to a person.
     package var hasNames: Bool {
-        name != nil || place != nil || kind != nil || !labels.isEmpty || !metrics.isEmpty || notes[.predecessor] != nil
-            || notes[.successor] != nil
+        name != nil || place != nil || kind != nil || !labels.isEmpty || !metrics.isEmpty
+            || [.predecessor, .successor, .calibrated, .calibrationDue].contains { notes[$0] != nil }
     }
     package var sortedLabels: [(key: LabelKey, value: String)] { labels.sorted { $0.key < $1.key } }
 
@@ -49,6 +51,7 @@ package struct DeviceNames: Hashable, Sendable {
             all += [
                 (.formula(metric), own.formula), (.holdsFor(metric), own.holdsFor), (.measures(metric), own.measures),
             ]
+            all += [(.service(metric), own.service), (.serviced(metric), own.serviced)]
             for (number, word) in own.states { all.append((.state(metric, Int64(number)), word)) }
         }
         return all
@@ -69,7 +72,10 @@ package struct DeviceNames: Hashable, Sendable {
         case .holdsFor(let metric): metrics[metric]?.holdsFor
         case .measures(let metric): metrics[metric]?.measures
         case .formula(let metric): metrics[metric]?.formula
-        case .roleRule, .sentUnit, .source, .alias, .fixedTime, .predecessor, .successor: notes[field]
+        case .service(let metric): metrics[metric]?.service
+        case .serviced(let metric): metrics[metric]?.serviced
+        case .roleRule, .sentUnit, .source, .alias, .fixedTime, .calibrated, .calibrationDue, .predecessor, .successor:
+            notes[field]
         }
     }
 
@@ -90,7 +96,10 @@ package struct DeviceNames: Hashable, Sendable {
         case .holdsFor(let metric): swap(&metrics[metric, default: OfMetric()].holdsFor, &text)
         case .measures(let metric): swap(&metrics[metric, default: OfMetric()].measures, &text)
         case .formula(let metric): swap(&metrics[metric, default: OfMetric()].formula, &text)
-        case .roleRule, .sentUnit, .source, .alias, .fixedTime, .predecessor, .successor: swap(&notes[field], &text)
+        case .service(let metric): swap(&metrics[metric, default: OfMetric()].service, &text)
+        case .serviced(let metric): swap(&metrics[metric, default: OfMetric()].serviced, &text)
+        case .roleRule, .sentUnit, .source, .alias, .fixedTime, .calibrated, .calibrationDue, .predecessor, .successor:
+            swap(&notes[field], &text)
         }
         if let metric = field.metric, metrics[metric] == OfMetric() { metrics[metric] = nil }
         return text

@@ -29,6 +29,10 @@ package enum NameField: Hashable, Sendable {
     case fixedTime(Metric)
     /// The text of a `Formula`.
     case formula(Metric)
+    /// The text of a `ServicePlan`, and the time from which its hours count.
+    case service(Metric), serviced(Metric)
+    /// Two dates, such as `2027-11-20`. They belong to the sensor, and not to its equipment.
+    case calibrated, calibrationDue
     /// A fitting, as release 0.3 reads and writes it.
     case predecessor, successor
 
@@ -56,6 +60,10 @@ package enum NameField: Hashable, Sendable {
         case .alias(let metric): (metric.text, "alias")
         case .fixedTime(let metric): (metric.text, "fixed time")
         case .formula(let metric): (metric.text, "formula")
+        case .service(let metric): (metric.text, "service")
+        case .serviced(let metric): (metric.text, "serviced")
+        case .calibrated: ("", "calibrated")
+        case .calibrationDue: ("", "calibration due")
         case .predecessor: ("", "predecessor")
         case .successor: ("", "successor")
         }
@@ -80,6 +88,10 @@ package enum NameField: Hashable, Sendable {
         case (let metric?, "alias"): self = .alias(metric)
         case (let metric?, "fixed time"): self = .fixedTime(metric)
         case (let metric?, "formula"): self = .formula(metric)
+        case (let metric?, "service"): self = .service(metric)
+        case (let metric?, "serviced"): self = .serviced(metric)
+        case (nil, "calibrated"): self = .calibrated
+        case (nil, "calibration due"): self = .calibrationDue
         case (nil, "predecessor"): self = .predecessor
         case (nil, "successor"): self = .successor
         case (let metric?, _) where field.hasPrefix(Self.statePrefix):
@@ -96,11 +108,11 @@ package enum NameField: Hashable, Sendable {
 
     package var metric: Metric? {
         switch self {
-        case .name, .place, .kind, .label, .predecessor, .successor: nil
+        case .name, .place, .kind, .label, .calibrated, .calibrationDue, .predecessor, .successor: nil
         case .metricName(let metric), .unit(let metric), .state(let metric, _), .role(let metric),
             .presetRole(let metric), .roleRule(let metric), .sentUnit(let metric), .source(let metric),
             .alias(let metric), .valid(let metric), .formula(let metric), .fixedTime(let metric),
-            .holdsFor(let metric), .measures(let metric):
+            .holdsFor(let metric), .measures(let metric), .service(let metric), .serviced(let metric):
             metric
         }
     }
@@ -113,12 +125,24 @@ package enum NameField: Hashable, Sendable {
         case .holdsFor where !value.isEmpty && Holding(value) == nil: return "must be a duration such as 2h, or change"
         case .measures where !value.isEmpty && Measure(rawValue: value) == nil:
             return "must be total, interval or per_hour"
+        case .calibrated, .calibrationDue:
+            return value.isEmpty || Instant(date: value) != nil ? nil : "must be a date such as 2027-11-20"
         default: break
         }
         let bytesMax = if case .unit = self { NameLimits.unitBytesMax } else { NameLimits.textBytesMax }
         guard value.utf8.count <= bytesMax else { return "must be at most \(bytesMax) bytes long" }
         let hasControls = value.unicodeScalars.contains { $0.properties.generalCategory == .control }
         return hasControls ? "must be one line without control characters" : nil
+    }
+}
+
+extension Instant {
+    /// The start of a day such as `2027-11-20`, in UTC.
+    package init?(date: String) {
+        guard let start = Instant(rfc3339: date + "T00:00:00Z"), LocalClock.utc.date(of: start) == date else {
+            return nil
+        }
+        self = start
     }
 }
 

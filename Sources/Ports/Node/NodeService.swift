@@ -169,3 +169,10 @@ package struct FlockLedger: Hashable, Sendable {
         (self.sum, self.missing, self.gone, self.backlog) = (sum, missing, gone, backlog)
     }
 }
+
+extension NodeService {
+    /// The alarm as the list shows it, in any state.
+    package func alarm(_ id: AlertID) async throws(StoreError) -> Alarm? {
+        try await alarmList.alarms(AlarmQuery(id: id, limit: 1), in: Set(Alarm.State.allCases)).first
+    }
+}

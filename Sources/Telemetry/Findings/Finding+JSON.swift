@@ -27,6 +27,7 @@ extension JSONWriter {
             member("total", group.total.map(Double.init))
         }
         member("phrase", finding.phrase)
+        member("date", finding.date)
         if finding.kind == .other { writeTranslations(of: finding) }
         list("usual", finding.usual) { json, range in
             json.object {
@@ -36,6 +37,7 @@ extension JSONWriter {
         }
         flag("rate", finding.isRate)
         flag("unconfirmed", finding.isUnconfirmed)
+        flag("overdue", finding.isOverdue)
         flag("of_series", finding.isOfSeries)
         flag("deleted", finding.isDeleted)
         flag("unwatched", finding.isUnwatched)

@@ -20,6 +20,21 @@ extension Finding {
         }
     }
 
+    /// - Parameter others: The number of further sensors that the alarm stands for.
+    package static func calibration(dueOn date: String, isOverdue: Bool, others: Int) -> Finding {
+        due { ($0.date, $0.isOverdue, $0.peers) = (date, isOverdue, others > 0 ? others : nil) }
+    }
+
+    package static func service(after hours: Double, of every: Double) -> Finding {
+        due { ($0.value, $0.bound, $0.isOverdue) = (hours.rounded(.down), every, hours >= every) }
+    }
+
+    private static func due(_ fill: (inout Finding) -> Void) -> Finding {
+        var finding = Finding(.due, .due, "", fill)
+        finding.reason = finding.dueWords(.english)
+        return finding
+    }
+
     package static func context(_ metric: Metric, _ value: Double, expected: Double) -> Finding {
         let reason = "\(metric) is \(ReasonText.short(value))\(ReasonText.expectedMark)\(ReasonText.short(expected))"
         return Finding(.context, .together, reason) {

@@ -83,6 +83,7 @@ extension Finding {
             return say(
                 "drifting: \(measure.of(distance)) \(measure.word(side)) over the last day than on the days before")
         case .forecast: return forecastWords(measure)
+        case .due: return dueWords(say)
         case .peers: return peersWords(measure)
         case .split:
             let (part, all) = (say.count(Double(apart ?? 0)), say.count(Double(apart ?? 0) + Double(peers ?? 0)))
@@ -122,6 +123,21 @@ extension Finding {
         return days == 1
             ? say("reaches \(limit) in about 1 day, or sooner")
             : say("reaches \(limit) in about \(say.count(days)) days, or sooner")
+    }
+
+    func dueWords(_ say: Language) -> String {
+        guard let date else {
+            let (hours, every) = (say.count(value ?? 0), say.number(bound ?? 0))
+            return isOverdue
+                ? say("has run \(hours) hours, and its service was due at \(every)")
+                : say("has run \(hours) of the \(every) hours until its service")
+        }
+        let own = isOverdue ? say("its calibration was due on \(date)") : say("its calibration is due on \(date)")
+        guard let peers else { return own }
+        return own
+            + (peers == 1
+                ? say(", like that of 1 other sensor")
+                : say(", like that of \(say.count(Double(peers))) other sensors"))
     }
 
     /// A share is plainer than two numbers only if it is large, and never for a temperature.
@@ -176,6 +192,7 @@ extension Finding {
         case .silence: say("no readings")
         case .limit: say("outside its limit")
         case .forecast: say("heading for its limit")
+        case .due: say("a calibration or a service is due")
         case .system: say("Starling itself is in trouble")
         }
     }

@@ -36,6 +36,9 @@ package struct Finding: Hashable, Sendable {
         case peers
         /// Likewise, but the series is one of several that are `apart` from their group.
         case split
+        /// The calibration of the sensor, and of further `peers`, is due on `date`. Without a date, the equipment has run
+        /// `value` of the `bound` hours until its service.
+        case due
         case notANumber = "not_a_number"
         /// The one of `metrics` stays on `side` of its level.
         case offLevel = "off_level"
@@ -101,6 +104,8 @@ package struct Finding: Hashable, Sendable {
     package var metrics: [Metric] = []
     package var group: Group?
     package var phrase: String?
+    /// Such as `2027-11-20`.
+    package var date: String?
     /// The phrase in other languages; nil if a released node has worded it.
     package var translations: [Language: String]?
     /// The node that has noticed a trouble.
@@ -115,6 +120,7 @@ package struct Finding: Hashable, Sendable {
     package var isUnconfirmed = false
     /// The value is only unusual. An alarm of a limit came before it, but it broke no limit of its own time.
     package var isWithinLimits = false
+    package var isOverdue = false
     /// One series is silent while its device goes on.
     package var isOfSeries = false
     /// The alarm ended because its readings were deleted.

@@ -21,7 +21,7 @@ private enum FindingCodec {
         out.write(one.priority?.rawValue ?? .max)
         out.put(flags: [
             one.isRate, one.isUnconfirmed, one.isOfSeries, one.isDeleted, one.isUnwatched, one.isRetired,
-            one.translations != nil, one.isWithinLimits,
+            one.translations != nil, one.isWithinLimits, one.isOverdue,
         ])
         out.put(some: [
             one.value, one.bound, one.edge, one.expected, one.distance, one.deviations, one.times, one.seconds,
@@ -33,7 +33,7 @@ private enum FindingCodec {
         ]) {
             $0.writeVarint(UInt64(UInt32(clamping: $1)))
         }
-        out.put(some: [one.side?.rawValue, one.limitID, one.phrase, one.observer]) { $0.write(string: $1) }
+        out.put(some: [one.side?.rawValue, one.limitID, one.phrase, one.observer, one.date]) { $0.write(string: $1) }
         for numbers in [one.bounds, one.usual.map(\.lowerBound), one.usual.map(\.upperBound)] {
             out.put(numbers) { $0.write($1) }
         }
@@ -67,7 +67,7 @@ private enum FindingCodec {
         let flags = Set(try from.places())
         (one.isRate, one.isUnconfirmed, one.isOfSeries) = (flags.contains(0), flags.contains(1), flags.contains(2))
         (one.isDeleted, one.isUnwatched, one.isRetired) = (flags.contains(3), flags.contains(4), flags.contains(5))
-        one.isWithinLimits = flags.contains(7)
+        (one.isWithinLimits, one.isOverdue) = (flags.contains(7), flags.contains(8))
         let numbers = try Dictionary(uniqueKeysWithValues: zip(from.places(), from.numbers()))
         (one.value, one.bound, one.edge, one.expected, one.distance) = (
             numbers[0], numbers[1], numbers[2], numbers[3], numbers[4]
@@ -79,6 +79,7 @@ private enum FindingCodec {
         (one.side, one.limitID, one.phrase, one.observer) = (
             texts[0].flatMap(Finding.Side.init), texts[1], texts[2], texts[3]
         )
+        one.date = texts[4]
         one.bounds = try from.numbers()
         one.usual = try zip(from.numbers(), from.numbers()).map { $0...max($0, $1) }
         one.metrics = try from.texts().map { Metric(unchecked: $0) }

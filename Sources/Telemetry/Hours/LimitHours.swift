@@ -9,9 +9,6 @@ package struct LimitHours: Hashable, Sendable {
     package let opening: Opening?
 
     private static let bytesMax = 256
-    private static let weekLength = 7 * CalendarUnit.day.length
-    /// A reading's time can lie decades back. Older hours are not worked out, and so count as in force.
-    private static let weeksMax: Int64 = 60
 
     package init?(_ text: String) {
         opening = Opening(rawValue: text)
@@ -28,27 +25,40 @@ package struct LimitHours: Hashable, Sendable {
         week = hours.reduce(.never) { $0.union($1.week) }
     }
 
-    /// The times outside these hours, from a week before the range to a week after it.
-    func rests(around range: ClosedRange<Instant>, on clock: LocalClock) -> TimeSpans {
-        let (closed, last) = (Week.always.subtracting(week).spans, Self.week(of: range.upperBound))
-        var rests = TimeSpans()
-        for number in max(Self.week(of: range.lowerBound), last - Self.weeksMax) - 1...last + 1 {
-            for span in closed {
-                let start = Self.time(span.lowerBound, inWeek: number, on: clock)
-                rests.append(start..<max(start, Self.time(span.upperBound, inWeek: number, on: clock)))
-            }
-        }
-        return rests
+    /// The times outside these hours, at least those that touch the range.
+    /// - Parameter calendars: Those of a place and of the places around it, the innermost first.
+    func rests(around range: ClosedRange<Instant>, _ calendars: [PlaceCalendar] = [], on clock: LocalClock) -> TimeSpans
+    {
+        opening.map { calendars.rests(for: $0, around: range, on: clock) }
+            ?? Week.always.subtracting(week).times(around: range, on: clock)
     }
+}
 
+extension Week {
+    private static let length = 7 * CalendarUnit.day.length
+    /// A reading's time can lie decades back. Older weeks are not worked out, so a limit counts as in force in them.
+    private static let weeksMax: Int64 = 60
     /// 1970 began on a Thursday, so week 0 begins three days earlier.
     private static let firstMonday = -3 * CalendarUnit.day.length
 
-    private static func week(of time: Instant) -> Int64 {
-        (min(max(0, time.microseconds), .max / 2) - firstMonday) / weekLength
+    /// These minutes, from a week before the range to a week after it.
+    func times(around range: ClosedRange<Instant>, on clock: LocalClock) -> TimeSpans {
+        let last = Self.number(of: range.upperBound)
+        var times = TimeSpans()
+        for number in max(Self.number(of: range.lowerBound), last - Self.weeksMax) - 1...last + 1 {
+            for span in spans {
+                let start = Self.time(span.lowerBound, inWeek: number, on: clock)
+                times.append(start..<max(start, Self.time(span.upperBound, inWeek: number, on: clock)))
+            }
+        }
+        return times
+    }
+
+    private static func number(of time: Instant) -> Int64 {
+        (min(max(0, time.microseconds), .max / 2) - firstMonday) / length
     }
 
     private static func time(_ minute: Int, inWeek number: Int64, on clock: LocalClock) -> Instant {
-        clock.time(showing: Instant(microseconds: firstMonday + number * weekLength + Int64(minute) * 60_000_000))
+        clock.time(showing: Instant(microseconds: firstMonday + number * length + Int64(minute) * 60_000_000))
     }
 }

@@ -52,9 +52,11 @@ package struct PlaceCalendar: Hashable, Sendable {
     package let open: LimitHours?
     /// Oldest first.
     package let holidays: [Holiday]
+    package let work: [RecurringWork]
     private let closedDays: TimeSpans
 
-    package init(id: String, place: String, open: LimitHours?, holidays: [Holiday]) {
+    package init(id: String, place: String, open: LimitHours?, holidays: [Holiday], work: [RecurringWork] = []) {
+        self.work = work
         (self.id, self.place, self.open, self.holidays) = (id, place, open, Set(holidays).sorted())
         closedDays = TimeSpans(holidays.map(\.days))
     }
@@ -75,10 +77,14 @@ extension [PlaceCalendar] {
         open.map { opening == .open ? $0.week : Week.always.subtracting($0.week) } ?? .always
     }
 
+    /// At least those that touch the range.
+    func holidays(around range: ClosedRange<Instant>, on clock: LocalClock) -> TimeSpans {
+        TimeSpans(flatMap { $0.holidays(in: range, on: clock) })
+    }
+
     /// The times in which a limit rests, at least those that touch the range.
     func rests(for opening: LimitHours.Opening, around range: ClosedRange<Instant>, on clock: LocalClock) -> TimeSpans {
-        let holidays = TimeSpans(flatMap { $0.holidays(in: range, on: clock) })
-        let closed = holidays.union(open?.rests(around: range, on: clock) ?? TimeSpans())
+        let closed = holidays(around: range, on: clock).union(open?.rests(around: range, on: clock) ?? TimeSpans())
         guard opening == .closed else { return closed }
         return open == nil ? TimeSpans() : TimeSpans([.distantPast ..< .distantFuture]).subtracting(closed)
     }

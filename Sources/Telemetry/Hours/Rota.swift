@@ -47,10 +47,7 @@ package struct Rota: Hashable, Sendable {
     package func handOvers(after time: Instant, _ calendars: [PlaceCalendar], on clock: LocalClock) -> [Instant] {
         let week = time...time.advanced(byMicroseconds: 7 * CalendarUnit.day.length)
         let spans = turns.flatMap { turn in
-            let rests = turn.hours.map { hours in
-                hours.opening.map { calendars.rests(for: $0, around: week, on: clock) }
-                    ?? hours.rests(around: week, on: clock)
-            }
+            let rests = turn.hours?.rests(around: week, calendars, on: clock)
             return (rests?.all ?? []) + [turn.span].compactMap(\.self)
         }
         return spans.flatMap { [$0.lowerBound, $0.upperBound] }.filter { time < $0 && $0 < .distantFuture }

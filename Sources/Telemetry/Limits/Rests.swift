@@ -22,10 +22,7 @@ package struct Rests: Hashable, Sendable {
 
     /// The rests that have one of these times, and perhaps further ones.
     package func spans(around times: ClosedRange<Instant>) -> TimeSpans {
-        let outside = clauses.hours.map { hours in
-            hours.opening.map { calendars.rests(for: $0, around: times, on: clock) }
-                ?? hours.rests(around: times, on: clock)
-        }
+        let outside = clauses.hours?.rests(around: times, calendars, on: clock)
         return (clauses.circumstance?.rests(after: pauses) ?? TimeSpans()).union(outside ?? TimeSpans())
     }
 

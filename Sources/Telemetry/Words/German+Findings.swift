@@ -96,5 +96,12 @@ extension Language {
         "{} hours": "{} Stunden",
         "{} days": "{} Tage",
         "anybody": "jemand",
+        "has run {} hours, and its service was due at {}": "ist {} Stunden gelaufen, die Wartung war bei {} fällig",
+        "has run {} of the {} hours until its service": "ist {} der {} Stunden bis zur Wartung gelaufen",
+        "its calibration was due on {}": "die Kalibrierung war am {} fällig",
+        "its calibration is due on {}": "die Kalibrierung ist am {} fällig",
+        ", like that of 1 other sensor": ", wie bei 1 weiteren Sensor",
+        ", like that of {} other sensors": ", wie bei {} weiteren Sensoren",
+        "a calibration or a service is due": "eine Kalibrierung oder Wartung ist fällig",
     ]
 }

@@ -91,5 +91,6 @@ extension Language {
         "backup": "Sicherung",
         "copies": "Kopien",
         "modbus": "Modbus",
+        "{}: this is no longer due.": "{}: Das ist nicht mehr fällig.",
     ]
 }

@@ -166,5 +166,11 @@ extension Language {
         "Log": "Protokoll",
         "Signed by {} on {}. Addenda at the end: {}.": "Unterzeichnet von {} am {}. Nachträge am Ende: {}.",
         "Digest (SHA-256): {}": "Prüfsumme (SHA-256): {}",
+        "Recurring work ({}×, {}): {}": "Wiederkehrende Arbeiten ({}×, {}): {}",
+        "overdue": "überfällig",
+        "Sensors": "Sensoren",
+        "Calibrated": "Kalibriert",
+        "Due": "Fällig",
+        "Calibration": "Kalibrierung",
     ]
 }

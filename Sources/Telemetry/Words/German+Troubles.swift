@@ -188,5 +188,10 @@ extension Language {
             "Ein Zertifikat in {} ist am {} abgelaufen; seitdem lehnen Geräte und Browser den Knoten ab",
         "Get a new one from its issuer and put it there; the node needs no restart":
             "Holen Sie beim Aussteller ein neues und legen Sie es dort ab; der Knoten braucht keinen Neustart",
+        "Starling needs an administrator, and none has a phone that takes this alarm":
+            "Starling braucht einen Administrator, und keiner hat ein Telefon, das diesen Alarm erhält",
+        "Tell one": "Sagen Sie einem Bescheid",
+        "The setting {} of the Set-up page is not in force: {}":
+            "Die Einstellung {} der Seite „Einrichtung“ gilt nicht: {}",
     ]
 }

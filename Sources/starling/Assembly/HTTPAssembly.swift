@@ -27,7 +27,7 @@ enum HTTPAssembly {
         store: (any ReadingStore)? = nil, witness: (any StoreWitness)? = nil, logger: Logger
     ) throws -> Door {
         var http = HTTPSettings(host: settings.http.host, port: settings.http.port)
-        (http.setup, http.modbus, http.publicURL) = (setup, modbus, settings.publicURL)
+        (http.setup, http.modbus) = (setup, modbus)
         http.uploads = UploadReading(folder: settings.dataDirectory).read
         if let store, let notes = ImportTable.notes(in: store) { http.imports = (store, notes) }
         http.witness = witness

@@ -37,8 +37,9 @@ enum NodeAssembly {
         AlertMetrics.begin()
         let scheduling = try LeaseAssembly.scheduling(settings)
         let spent = QuotaFile(path: settings.dataDirectory + "/quotas")
-        let receivers = try WebhookAssembly.receivers(settings, version: version, spent: spent)
-        let telling = try WebhookAssembly.telling(settings, to: receivers, version: version)
+        let options = try SettingSwitch(settings)
+        let receivers = try WebhookAssembly.receivers(settings, options.live, version: version, spent: spent)
+        let telling = WebhookAssembly.telling(settings, to: receivers, version: version)
         try await NeighbourhoodAssembly.checkSeeds(settings, version: version)
         let file = FlockFile(dataDirectory: settings.dataDirectory)
         let store = try await StoreAssembly.open(settings.store, hasServed: file.flock != nil, logger)
@@ -51,14 +52,16 @@ enum NodeAssembly {
             incarnation: incarnation, neighbourhood: neighbourhood, scheduling: scheduling, telling: telling,
             logger: logger)
         let drivers = node.drivers
-        let setup = SetupAssembly.book(settings, plant: node.plantKeeper, receivers: receivers, broker: inputs.broker)
+        let setup = SetupAssembly.book(
+            settings, options, plant: node.plantKeeper, receivers: receivers, broker: inputs.broker)
         var door = try HTTPAssembly.door(
             settings, setup: setup, modbus: inputs.modbus, store: store, witness: drivers.storeGuard?.witness,
             logger: logger)
         door.settings.hearing = drivers.audience.hearing(in:)
         let http = try HTTPAPI(
             node: node, plant: node.plantKeeper, settings: door.settings, metrics: metrics, logger: logger)
-        let care = StoreCare(settings, store: store, standing: drivers.standing, board: drivers.board, logger: logger)
+        let care = StoreCare(
+            settings, options.live, store: store, standing: drivers.standing, board: drivers.board, logger: logger)
         let fetching = SourceService(
             inputs.sources + [http.sink.namesakes], node: node, store: store, sink: http.sink, setup: setup,
             logger: logger)

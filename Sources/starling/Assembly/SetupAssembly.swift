@@ -11,10 +11,11 @@ enum SetupAssembly {
     private static let secretBytesMax = 1_024
 
     static func book(
-        _ settings: NodeSettings, plant: any PlantService, receivers: Receivers, broker: any BrokerControl
+        _ settings: NodeSettings, _ options: SettingSwitch, plant: any PlantService, receivers: Receivers,
+        broker: any BrokerControl
     ) -> SetupBook {
         SetupBook(
-            plant: plant, receivers: receivers, broker: broker, keys: keys(settings),
+            plant: plant, receivers: receivers, broker: broker, keys: keys(settings), settings: options,
             removedPath: settings.dataDirectory + "/removed-receivers", ofFlags: receivers.fixedEntries)
     }
 

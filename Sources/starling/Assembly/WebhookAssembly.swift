@@ -1,6 +1,4 @@
 import Alerting
-import Foundation
-import Messages
 import Node
 import Pipeline
 import Ports
@@ -8,41 +6,31 @@ import Telemetry
 
 /// Builds the webhook targets and the alert filter from the settings.
 enum WebhookAssembly {
-    static func telling(_ settings: NodeSettings, to receivers: Receivers, version: String) throws -> AlertSending {
+    static func telling(_ settings: NodeSettings, to receivers: Receivers, version: String) -> AlertSending {
         var sending = AlertSending(filter: filter(settings), poster: receivers)
         sending.receivers = receivers
-        (sending.publicURL, sending.language) = (settings.publicURL, settings.language)
-        sending.heartbeat = try settings.heartbeat.map {
-            Heartbeat(
-                try ReceiverAddress($0.revealed), every: settings.heartbeatEvery, version: version,
-                environment: settings.outboundVariables.mapValues(\.revealed))
-        }
+        (sending.live, sending.client) = (
+            receivers.live, SideClient(version: version, environment: settings.outboundVariables.mapValues(\.revealed))
+        )
+        sending.heartbeat = Heartbeat(receivers.live, every: settings.heartbeatEvery, client: sending.client)
         return sending
     }
 
     /// - Throws: `Failure` if an address cannot be used.
-    static func receivers(_ settings: NodeSettings, version: String, spent: QuotaFile = QuotaFile()) throws -> Receivers
-    {
-        let (urls, mail, clock) = (try urls(settings), try mailServer(settings), LocalClock(settings.timeZone))
+    static func receivers(
+        _ settings: NodeSettings, _ live: LiveSettings, version: String, spent: QuotaFile = QuotaFile()
+    ) throws -> Receivers {
+        let (urls, clock) = (try urls(settings), LocalClock(settings.timeZone))
         let names = Set(urls.map(\.target.name))
         var fixed = Receivers.Fixed(
             urls: urls, rules: settings.webhookRules.map { AlertRule($0.description, receivers: names) ?? $0 })
-        (fixed.hasMailServer, fixed.node, fixed.publicURL) = (mail != nil, settings.name, settings.publicURL)
-        fixed.language = settings.language
-        return Receivers(fixed) { urls in
+        fixed.node = settings.name
+        return Receivers(fixed, live) { urls in
             WebhookPoster(
-                urls, secret: settings.webhookSecret?.revealed, version: version, mail: mail, clock: clock,
-                language: settings.language, spent: spent,
+                urls, secret: settings.webhookSecret?.revealed, version: version, live: live, clock: clock,
+                spent: spent,
                 environment: settings.outboundVariables.mapValues(\.revealed))
         }
-    }
-
-    static func mailServer(_ settings: NodeSettings) throws -> MailServer? {
-        let server = try settings.smtp.map { try MailServer($0.revealed) }
-        if let path = server?.authoritiesPath, !FileManager.default.isReadableFile(atPath: path) {
-            throw Failure("--smtp: sslrootcert: \(path) cannot be read; name a PEM file of the server's authority")
-        }
-        return server
     }
 
     /// Which alerts are sent.

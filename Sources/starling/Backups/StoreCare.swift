@@ -12,6 +12,7 @@ import Telemetry
 /// Checks an embedded store for damage, and writes the backups of `--backup-dir`, each once a day.
 final class StoreCare: Service, TroubleSource, CustomStringConvertible {
     private let settings: NodeSettings
+    private let live: LiveSettings
     private let store: any Store
     private let standing: Standing
     private let board: CareBoard
@@ -33,9 +34,13 @@ final class StoreCare: Service, TroubleSource, CustomStringConvertible {
 
     var description: String { "store care" }
 
-    init(_ settings: NodeSettings, store: any Store, standing: Standing, board: CareBoard, logger: Logger) {
+    init(
+        _ settings: NodeSettings, _ live: LiveSettings, store: any Store, standing: Standing, board: CareBoard,
+        logger: Logger
+    ) {
         (self.settings, self.store, self.standing, self.board, self.logger) = (settings, store, standing, board, logger)
-        if settings.backupDirectory != nil { board.note(lastBackup: nil) }
+        self.live = live
+        if live.values.backupDirectory != nil { board.note(lastBackup: nil) }
     }
 
     func troubles(at time: Instant) -> [Trouble] {
@@ -54,13 +59,19 @@ final class StoreCare: Service, TroubleSource, CustomStringConvertible {
 
     private func watch() async {
         var (checkAt, backUpAt) = (clock.moment, clock.moment)
+        var known = live.values.backupDirectory
         let zone = LocalClock(settings.timeZone)
         while (try? await Task.sleep(for: Self.period)) != nil {
             if let file = store as? SQLiteStore, checkAt <= clock.moment, standing.owns(Self.checkSlot) {
                 await aside { file.check() }
                 checkAt = clock.moment.advanced(byMicroseconds: Self.checkEvery)
             }
-            guard let path = settings.backupDirectory, let flock = standing.knownFlock else { continue }
+            if exchange(&known, with: live.values.backupDirectory) != known {
+                backUpAt = clock.moment
+                failure.withLock { $0 = nil }
+                board.forgetBackups()
+            }
+            guard let path = known, let flock = standing.knownFlock else { continue }
             let (folder, start) = (
                 BackupFolder(path, flock: flock, dataDirectory: settings.dataDirectory), clock.moment
             )

@@ -49,7 +49,8 @@ struct AlertsTestCommand: AsyncParsableCommand {
 
     func run() async throws {
         let settings = try settings()
-        let receivers = try WebhookAssembly.receivers(settings, version: Starling.version)
+        let receivers = try WebhookAssembly.receivers(
+            settings, try SettingSwitch(settings).live, version: Starling.version)
         let chosen = receivers.targets.filter { isAddress || $0.name == receiver }
         guard !chosen.isEmpty else {
             let names = receivers.targets.map(\.name).joined(separator: ", ")

@@ -12,7 +12,8 @@ enum ClientAccess {
     /// The paragraph that the commands include in their help.
     static let help = """
         If the node requires an API key, set STARLING_API_KEY to the key or STARLING_API_KEY_FILE to a file that holds \
-        it. To trust a private certificate or CA, set STARLING_CA_FILE to its PEM file. To use a proxy, set \
+        it. Under sudo, a command needs no key for the node that 'starling setup' has made on this machine. To trust \
+        a private certificate or CA, set STARLING_CA_FILE to its PEM file. To use a proxy, set \
         http_proxy or https_proxy, and list exceptions in no_proxy.
         """
 

@@ -8,7 +8,7 @@ enum NodeCheck {
         _ = try StoreAssembly.make(settings.store, logger)
         _ = try LeaseAssembly.scheduling(settings)
         _ = try WebhookAssembly.urls(settings)
-        _ = try WebhookAssembly.mailServer(settings)
+        _ = try SettingSwitch(settings)
         _ = try SourceAssembly(settings)
         _ = try NeighbourhoodAssembly.keyRing(settings)
         _ = try HTTPAssembly.certificates(settings, logger: logger)

@@ -68,7 +68,7 @@ package struct NodeSettings: Hashable, Sendable {
     package var modbusPath: String?
     /// The time zone of the devices' daily and weekly patterns.
     package var timeZone = NamedTimeZone.ofMachine
-    package var language = Language.english
+    package var language: Language?
     /// The time after which a steady low-priority alarm is accepted as the new normal. Nil means never.
     package var acceptAfter: Duration? = .seconds(7 * 86_400)
     /// The receivers of alerts. Each address may contain a password or be a secret itself.

@@ -42,7 +42,9 @@ extension SettingFormat {
     static var logLimit: SettingFormat<Int64> { .init("size", SettingValues.logLimit, text: SizeText.text) }
     static var seriesCount: SettingFormat<Int?> { .init("number", SettingValues.seriesMax, text: textOrNone) }
     static var timeZone: SettingFormat<NamedTimeZone> { .init("zone", NamedTimeZone.init(_:)) { $0.name } }
-    static var language: SettingFormat<Language> { .init("code", SettingValues.language) { $0.rawValue } }
+    static var language: SettingFormat<Language?> {
+        .init("code", SettingValues.language) { ($0 ?? .english).rawValue }
+    }
     static var priorityDelays: SettingFormat<PriorityDelays> { .init("list", PriorityDelays.init(_:)) }
     static var logLevel: SettingFormat<Logger.Level> { .init("level", SettingValues.logLevel) { $0.rawValue } }
     static var logFormat: SettingFormat<NodeSettings.LogFormat> { .init("format", SettingValues.logFormat) }

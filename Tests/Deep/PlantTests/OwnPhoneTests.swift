@@ -62,7 +62,8 @@ extension Serial {
             _ = try root.send(12, of: "North")
             try node.expect("two phones ring") { topics().count >= 2 }
             #expect(topics() == [ben.topic, anna.topic])
-            #expect(try root.ask("GET", "/alarms").text.contains("off duty in Nord"))
+            #expect(
+                try [root, carl.client].allSatisfy { try $0.ask("GET", "/alarms").text.contains("off duty in Nord") })
 
             try root.must("PATCH", "/people/Dora", #"{"places":["Nord"]}"#)
             try node.expect("her phone follows her") { topics().contains(dora.topic) }

@@ -167,6 +167,25 @@ extension Serial {
             #expect(try node.process.terminate(within: .seconds(20)) == .code(0))
         }
 
+        @Test(.needs(.openssl, .curl))
+        func onlyAWeatherStationWithASendersKeyNeedsNoTLS() throws {
+            let folder = try TemporaryFolder()
+            let (own, sender) = (try Self.certificate("own", in: folder), "starling_of-the-station-in-the-test")
+            let keys = "admin:\(SetupClient.rootKey),ingest:\(sender)"
+            let node = try NodeProcess(
+                at: NodeProcess.Place(
+                    binary: try Programs.starling(), folder: folder,
+                    moreArguments: ["--tls-cert", own.chain, "--tls-key", own.key, "--api-keys", keys]))
+            func status(_ path: String) throws -> String {
+                let url = "http://127.0.0.1:\(node.port)" + path
+                return String(
+                    try Self.curl(["-w", "%{http_code}", "-d", "PASSKEY=12345678&tempf=41", url]).output.suffix(3))
+            }
+            try node.expect("the station gets in") { try status("/ingest/ecowitt?p=\(sender)").hasPrefix("2") }
+            let others = ["/ingest/ecowitt?p=\(SetupClient.rootKey)", "/ingest/ecowitt", "/ingest/json?p=\(sender)"]
+            #expect(try others.map(status) == ["400", "400", "000"])
+        }
+
         @Test(.needs(.openssl))
         func aCertificateThatCannotBeUsedStopsTheStart() throws {
             let folder = try TemporaryFolder()

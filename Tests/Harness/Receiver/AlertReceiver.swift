@@ -16,6 +16,7 @@ package final class AlertReceiver: Sendable {
         case drip
         /// Records the alert and closes the connection without responding, so the sender cannot know that it arrived.
         case takeAndHangUp
+        case page(String)
     }
 
     package struct Request: Sendable {
@@ -63,6 +64,9 @@ package final class AlertReceiver: Sendable {
     /// Replaces the script for subsequent requests.
     package func behave(_ script: [Behaviour]) { shared.state.withLock { $0.script = script } }
 
+    /// From now on each GET gets this text, and takes no turn of the script.
+    package func show(_ page: String) { shared.state.withLock { $0.page = page } }
+
     package func close() async {
         try? await channel.close()
     }
@@ -72,6 +76,7 @@ package final class AlertReceiver: Sendable {
         struct State {
             var script: [Behaviour]
             var requests: [Request] = []
+            var page: String?
         }
 
         let state: Mutex<State>
@@ -83,6 +88,7 @@ package final class AlertReceiver: Sendable {
         func take(_ request: Request) -> Behaviour {
             state.withLock { state in
                 state.requests.append(request)
+                if request.method == "GET", let page = state.page { return .page(page) }
                 return state.script.isEmpty ? .take : state.script.removeFirst()
             }
         }
@@ -121,6 +127,7 @@ private final class Handler: ChannelInboundHandler {
         case .takeAndHangUp: context.close(promise: nil)
         case .take: respond(context, 204, [])
         case .status(let code, let headers): respond(context, code, headers)
+        case .page(let text): respond(context, 200, [], body: text)
         case .drip:
             let head = HTTPResponseHead(
                 version: .http1_1, status: .ok, headers: ["transfer-encoding": "chunked"])
@@ -130,11 +137,14 @@ private final class Handler: ChannelInboundHandler {
         }
     }
 
-    private func respond(_ context: ChannelHandlerContext, _ code: Int, _ headers: [(String, String)]) {
+    private func respond(
+        _ context: ChannelHandlerContext, _ code: Int, _ headers: [(String, String)], body: String = ""
+    ) {
         var head = HTTPResponseHead(version: .http1_1, status: .init(statusCode: code))
         for (name, value) in headers { head.headers.add(name: name, value: value) }
-        if code != 204 { head.headers.add(name: "content-length", value: "0") }
+        if code != 204 { head.headers.add(name: "content-length", value: "\(body.utf8.count)") }
         context.write(wrapOutboundOut(.head(head)), promise: nil)
+        if !body.isEmpty { context.write(wrapOutboundOut(.body(.byteBuffer(ByteBuffer(string: body)))), promise: nil) }
         context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: nil)
     }
 }

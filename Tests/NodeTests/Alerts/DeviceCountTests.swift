@@ -21,7 +21,7 @@ import Testing
         store.content.withLock { $0.isAway = true }
         let (examined, examine) = AsyncStream.makeStream(of: Void.self)
         let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
-        let node = Alerts.Surroundings(
+        let node = AlertSurroundings(
             store: store, clock: SystemClock(), isSender: { true }, flock: { "f" }, health: { FlockHealth([]) },
             forecasts: { ([], true) }, peerNews: { _ in [] }, conditions: { _ in .init() }, compose: { _, _ in nil },
             note: { _ in examine.finish() },

@@ -22,6 +22,9 @@ import Testing
     /// A heater that sends only changes fails until the stop, and the node restarts in the night.
     @Test func aFaultThatRanIntoAStopIsNotToldAgain() throws { #expect(try Self.live(days: 2, seed: 9_002) == []) }
 
+    /// The heater is only unusual during the early turn, and breaks its limit after that.
+    @Test func whoHasGoneOffDutyDoesNotHearThatItIsWorse() throws { #expect(try Self.live(days: 2, seed: 9_101) == []) }
+
     @Test func aLimitWithoutItsClausesIsFound() throws {
         let plain = WorkingMonth.limits.map { $0.with(LimitClauses(kind: $0.clauses.kind)) }
         #expect(try Self.live(days: 0, seed: 1, plain).contains { $0.contains("without a fault") })

@@ -37,10 +37,19 @@ struct CoreEdits {
                     devices: GlobPattern(escaped: text.device ?? "*"),
                     place: text.place, low: text.bounds?.lowerBound, high: text.bounds?.upperBound,
                     states: text.bounds == nil ? [LimitText.state] : [], priority: text.isHigh ? .high : .medium,
-                    clauses: LimitClauses(kind: text.kind, insteadOf: text.insteadOf)))
+                    clauses: LimitClauses(text)))
         case .removeLimit(let id): draft.remove(FactKey(AlarmLimit.kind, id))
         case .setPhone(let name, let rule): draft.setUp(.receiver, name, ("rule", rule))
         case .removePhone(let name): draft.remove(FactKey(SetupKind.receiver.rawValue, name))
+        case .setHolidays(let place, let isClosed):
+            let (day, length) = (CalendarUnit.day.length, PlaceCalendar.Holiday.daysMax)
+            let years = (0..<(isClosed ? 3 : 0)).compactMap { year in
+                PlaceCalendar.Holiday(
+                    from: Instant(microseconds: (20_800 + Int64(year) * length) * day), count: length, name: "")
+            }
+            try draft.setCalendar(of: place, open: nil, holidays: years)
+        case .setRota(let place, let who):
+            try draft.setRota(of: place, turns: who.isEmpty ? [] : [Rota.Turn(who)], wait: nil)
         case .setFallback(let name): draft.set(Fallback(receiver: name))
         case .removeFallback: draft.remove(Fallback.key)
         case .mute(let id, let isEndless):
@@ -61,7 +70,8 @@ struct CoreEdits {
             guard let change = changes[move] else { throw PlantRefusal.unknown("no such change") }
             try draft.undo(change, later: changes.values.filter { $0.id > change.id })
         case .applyFile: try applyFile(in: &draft)
-        case .swap, .boot, .announce, .delete, .retire, .keepFile, .importHistory, .strike, .shelveBriefly, .machines:
+        case .swap, .boot, .setCue, .announce, .delete, .retire, .keepFile, .importHistory, .strike, .shelveBriefly,
+            .machines:
             break
         }
     }
@@ -96,6 +106,15 @@ extension PlantDraft {
     fileprivate mutating func setUp(_ kind: SetupKind, _ name: String, _ member: (String, String)) {
         set([FactKey(kind.rawValue, name): FactValue([member, (FactValue.secret, "x")])])
         set([.origin: FactValue([("id", "1")])])
+    }
+}
+
+extension LimitClauses {
+    fileprivate init(_ text: LimitText) {
+        let cue = Circumstance(of: Sensor.cue.series.device, Sensor.cue.series.metric, .init(states: ["on"]))
+        self.init(
+            kind: text.kind, insteadOf: text.insteadOf, hours: text.clause == .whileOpen ? LimitHours("open") : nil,
+            circumstance: text.clause == .whileRunning ? cue : nil)
     }
 }
 

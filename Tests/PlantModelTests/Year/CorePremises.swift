@@ -2,6 +2,7 @@ import Alerting
 import Plant
 import PlantKit
 import Ports
+import Simulation
 import Telemetry
 
 @testable import YearKit
@@ -19,12 +20,17 @@ class CorePremises: Premises {
     private(set) var retired: Set<String> = []
     /// The spares that have begun to serve, and so must learn anew.
     var moved: [DeviceID] = []
+    /// What the cue sends; nil while there is none.
+    private(set) var cueValue: Double?
+    private var cues = CueFlock()
+    /// Each node in turn judges the freezers.
+    private var judge = 0
     private var watch = LossWatch()
     /// The facts that have been searched for the bystander.
     private var searched: Set<Fact> = []
     private var audiences: [Set<Fact>: (audience: Audience, hearing: RuleHearing)] = [:]
 
-    func perform(_ act: Act, _ manner: Manner) async throws -> Outcome {
+    func perform(_ act: YearKit.Act, _ manner: Manner) async throws -> Outcome {
         var outcome = Outcome.done()
         let (node, startsCount) = (flock.nodes[manner.node], flock.startsCount)
         flock.pass(seconds: 60)
@@ -32,6 +38,9 @@ class CorePremises: Premises {
         case .machines(let act): outcome = await flock.perform(act)
         case .strike, .shelveBriefly, .importHistory: return .unavailable
         case .boot(let sensor): states[sensor] = StateWord.sibling(of: sensor.series.metric).map { [$0] }
+        case .setCue(let isOn):
+            cueValue = isOn ? 1 : 0
+            reporting.insert(.cue)
         case .keepFile: edits.file = node.plant
         case .announce(let id, let place):
             if manner.number.isMultiple(of: 2) { try await forgetWatches(on: node) }
@@ -54,7 +63,22 @@ class CorePremises: Premises {
         try await flock.sync()
         try await advanceFittings()
         try await look()
+        followCue(after: act, manner)
         return outcome
+    }
+
+    /// A node that restarts does so after the cue's last reading, so the others must make do with what they have.
+    private func followCue(after act: YearKit.Act, _ manner: Manner) {
+        guard let cueValue else { return }
+        cues.report(Reading(series: Sensor.cue.series, time: flock.time(), value: cueValue))
+        cues.makeRound(under: flock.plant.limitIndex, at: flock.time())
+        switch act {
+        case .machines(.restart(let node)), .machines(.emptyDisk(let node)): cues.kill(node)
+        case .machines(.restore): for node in 0..<3 { cues.kill(node) }
+        default: break
+        }
+        cues.makeRound(under: flock.plant.limitIndex, at: flock.time())
+        judge = manner.number % 3
     }
 
     /// Makes all watches younger than the last inventory.
@@ -69,7 +93,7 @@ class CorePremises: Premises {
         await node.book.review(with: nil)
     }
 
-    private func request(_ act: Act, _ manner: Manner) async throws -> Outcome {
+    private func request(_ act: YearKit.Act, _ manner: Manner) async throws -> Outcome {
         let node = flock.nodes[manner.node]
         let draft = try await node.change(by: CoreEdits.author) { try edits.make(act, in: &$0) }
         if draft.plant.facts.digest != draft.before.facts.digest {
@@ -147,7 +171,7 @@ class CorePremises: Premises {
     private var protection: Protection { Protection(flock.plant, hearing: audience(in: flock.plant).hearing) }
 
     func audience(in plant: PlantState) -> (audience: Audience, hearing: RuleHearing) {
-        let key = Set(plant.facts.all(of: SetupKind.receiver.rawValue) + plant.facts.all(of: Fallback.kind))
+        let key = Set([SetupKind.receiver.rawValue, Fallback.kind, Rota.kind].flatMap(plant.facts.all(of:)))
         if let known = audiences[key] { return known }
         let audience = Audience().following(plant).adding(receiversOf: plant)
         let made = (audience, RuleHearing(audience))
@@ -156,7 +180,9 @@ class CorePremises: Premises {
     }
 
     func sender(at _: Mishap?) -> CoreSender {
-        CoreSender(flock.plant, audience(in: flock.plant).audience, at: flock.time(of: flock.sender))
+        var sender = CoreSender(flock.plant, audience(in: flock.plant).audience, at: flock.time(of: flock.sender))
+        (sender.limits.situation, sender.readingTime) = (cues.situation(on: judge), flock.time())
+        return sender
     }
 
     func rings(at mishap: Mishap, of sensors: [Sensor], awaited _: Set<PhoneCall>) -> Set<PhoneCall> {

@@ -10,12 +10,14 @@ struct CoreSender {
     var limits: LimitIndex
     var names: NameCatalogue
     var settings = AlertSettings(targets: [], node: "")
+    /// By the sensors' clock.
+    var readingTime = Instant.epoch
     private let pauses: Pauses
     private let time: Instant
 
     init(_ plant: PlantState, _ audience: Audience, at time: Instant) {
         (limits, names, self.time) = (plant.limitIndex, plant.names, time)
-        pauses = Pauses(mutes: plant.mutes(at: time), shelvings: plant.shelvings(at: time))
+        pauses = Pauses(mutes: plant.mutes(at: time), shelvings: plant.shelvings(at: time, on: .utc))
         settings.audience = audience
     }
 
@@ -26,7 +28,8 @@ struct CoreSender {
             (series, value) = (Series(device: series.device, metric: sibling), StateWord.code(of: LimitText.state))
         }
         guard names.roles.role(of: series) != .dropped,
-            let limit = limits.limits(of: series).first(where: { value.map($0.holds) != true })
+            let limit = (value == nil ? limits.limits(of: series) : limits.limits(of: series, at: readingTime)).first(
+                where: { value.map($0.holds) != true })
         else { return [] }
         return phones(value == nil ? .silence : .anomaly, series, limit.priority, limit.model)
     }

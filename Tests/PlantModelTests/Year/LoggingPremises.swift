@@ -69,7 +69,8 @@ final class LoggingPremises: CorePremises, LoggedPremises {
     private func report(_ celsius: Double = 0, at warm: [Sensor] = []) {
         for sensor in reporting {
             let value =
-                sensor == .bystander ? total : sensor.value(warm.contains(sensor) ? celsius : Sensor.usualCelsius)
+                [.bystander: total, .cue: cueValue ?? 0][sensor]
+                ?? sensor.value(warm.contains(sensor) ? celsius : Sensor.usualCelsius)
             records.readings[sensor.series, default: []].append((flock.time(), value))
         }
     }
@@ -99,6 +100,7 @@ final class LoggingPremises: CorePremises, LoggedPremises {
         for (step, value) in zip(Int64(1)..., [wrong ?? total, total]) {
             let time = flock.time().advanced(byMicroseconds: step * Self.stepSeconds * 1_000_000)
             records.readings[Sensor.bystander.series, default: []].append((time, value))
+            if let cueValue { records.readings[Sensor.cue.series, default: []].append((time, cueValue)) }
         }
     }
 
@@ -144,6 +146,8 @@ final class LoggingPremises: CorePremises, LoggedPremises {
                         sensor: line.series.device.text, place: line.names.place ?? "", span: one.span.whole,
                         worst: one.worst))
             }
+            text.rests[line.series.device.text, default: []] += line.rests(until: report.made).flatMap(\.spans.all).map(
+                \.whole)
             text.secondsBeyond += line.log.days.reduce(0) { $0 + $1.beyondAny / 1_000_000 }
             for day in line.log.days where line.series == Sensor.bystander.series && day.count > 0 {
                 let sieve = ErrorSieve(valid: nil, codes: [])

@@ -54,7 +54,8 @@ import Testing
     private func live(_ seeds: some Collection<UInt64>, on premises: () -> any Premises) async throws -> Year.Tally {
         var (tally, failed) = (Year.Tally(), [UInt64]())
         for seed in seeds {
-            let steps = Step.schedule(seed: seed, count: Self.stepsCount, withKinds: seed % 2 == 1)
+            let steps = Step.schedule(
+                seed: seed, count: Self.stepsCount, withKinds: seed % 2 == 1, withTimes: seed % 4 < 2)
             guard let breach = try await Year.live(steps, on: premises(), tally: &tally) else { continue }
             failed.append(seed)
             guard failed.count <= Self.shrunkMax else { continue }
@@ -115,6 +116,13 @@ import Testing
             Step(.enterReplacement, 613, 11, 587), Step(.fit, 281, 509, 368), Step(.enterReplacement, 819, 414, 726),
             Step(.fit, 798, 240, 152), Step(.fit, 264, 413, 451), Step(.movePlace, 675, 757, 286),
         ],
+        "an undo gives a limit back to a sensor that has been reused": [
+            Step(.setException, 371, 313, 808), Step(.fitSpare, 320, 131, 98), Step(.fitSpare, 675, 475, 444),
+            Step(.movePlace, 167, 389, 3), Step(.setException, 479, 396, 570), Step(.keepFile, 243, 617, 737),
+            Step(.setException, 261, 398, 512), Step(.applyFile, 594, 231, 532), Step(.movePlace, 694, 300, 569),
+            Step(.undo, 141, 335, 387),
+        ],
+        "limits rest while each node dies": Step.restingThroughDeaths,
         "states that reach nobody": [Step(.setPhone, 1, 4), Step(.setLimit, 11, 4), Step(.boot, 2)],
         "a limit that only follows its place": [Step(.setLimit, 0, 0, 1), Step(.movePlace, 0, 1, 1)],
         "a former limit for a reused sensor": [Step(.fitSpare, 2), Step(.fitSpare, 1, 1), Step(.setLimit, 1, 2, 1)],

@@ -139,7 +139,10 @@ package final class YearWorld: ScoringWorld {
 
     override func pauses() -> (mutes: [Mute], work: [Shelving])? {
         let day = wall.advanced(byMicroseconds: -ReadingBatch.bufferedAgeMax)
-        return (plant.mutes(upTo: wall), plant.shelvings(at: wall) + plant.shelvings(endedIn: day...wall))
+        return (
+            plant.mutes(upTo: wall),
+            plant.shelvings(at: wall, on: .utc) + plant.shelvings(endedIn: day...wall, on: .utc)
+        )
     }
 
     override func complete(_ look: inout AlertPoll) {

@@ -87,7 +87,8 @@ final class AlarmDesk: Sendable {
     /// Those of single alarms, and of planned work. The node's plant is fresh afterwards.
     func shelvings(at now: Instant, in plantKeeper: PlantKeeper) async throws(StoreError) -> [Shelving] {
         try await read {
-            try await $0.shelvings(at: now, in: $0.store == nil ? plantKeeper.plant : plantKeeper.freshPlant())
+            try await $0.shelvings(
+                at: now, on: plantKeeper.wallClock, in: $0.store == nil ? plantKeeper.plant : plantKeeper.freshPlant())
         }
     }
 

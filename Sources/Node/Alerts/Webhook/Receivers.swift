@@ -12,10 +12,7 @@ package final class Receivers: AlertPoster, ReceiverControl {
     package struct Fixed: Sendable {
         package var urls: [WebhookURL]
         package var rules: [AlertRule]
-        package var hasMailServer = false
         package var node = ""
-        package var language = Language.english
-        package var publicURL: String?
 
         package init(urls: [WebhookURL], rules: [AlertRule]) { (self.urls, self.rules) = (urls, rules) }
     }
@@ -24,15 +21,19 @@ package final class Receivers: AlertPoster, ReceiverControl {
         var audience = Audience()
         /// By the target's id. Each has its own, so that a change of one cancels no request to another.
         var posters: [String: any AlertPoster] = [:]
+        var addresses: [String: ReceiverAddress] = [:]
     }
 
+    package let live: LiveSettings
     private let fixed: Fixed
     private let fixedPoster: any AlertPoster
     private let makePoster: @Sendable ([WebhookURL]) -> any AlertPoster
     private let stored = Mutex(Stored())
 
-    package init(_ fixed: Fixed, makePoster: @escaping @Sendable ([WebhookURL]) -> any AlertPoster) {
-        self.fixed = fixed
+    package init(
+        _ fixed: Fixed, _ live: LiveSettings, makePoster: @escaping @Sendable ([WebhookURL]) -> any AlertPoster
+    ) {
+        (self.fixed, self.live) = (fixed, live)
         self.makePoster = makePoster
         fixedPoster = fixed.urls.isEmpty ? NoOpAlertPoster() : makePoster(fixed.urls)
     }
@@ -44,6 +45,12 @@ package final class Receivers: AlertPoster, ReceiverControl {
 
     package func post(_ delivery: AlertDelivery, at time: Instant) async -> PostAnswer {
         await (stored.withLock { $0.posters[delivery.key.target] } ?? fixedPoster).post(delivery, at: time)
+    }
+
+    /// Nil unless the button in this receiver's messages posts to one.
+    func replyTopic(of target: String) -> ReplyTopic? {
+        let address = stored.withLock { $0.addresses[target] } ?? fixed.urls.first { $0.target.id == target }?.address
+        return address.flatMap { ReplyTopic(of: $0, publicURL: live.values.publicURL) }
     }
 
     package func close() async {
@@ -75,8 +82,8 @@ package final class Receivers: AlertPoster, ReceiverControl {
 
     /// Why the node's settings keep alarms from a receiver. They can change after the receiver was checked.
     private func objection(to url: WebhookURL, _ rules: [AlertRule]) -> (field: String, reason: String)? {
-        if case .mail = url.address.form, !fixed.hasMailServer {
-            return ("address", "is a mailbox, which needs the node's setting --smtp")
+        if case .mail = url.address.form, live.values.mail == nil {
+            return ("address", "is a mailbox, which needs a mail server: set one on the Set-up page, or in --smtp")
         }
         return AlertRule.contradiction(in: rules + fixed.rules).map {
             ("rules", "'\($0)' and '\($1)' contradict each other; remove one, or join choices with |")
@@ -107,6 +114,7 @@ package final class Receivers: AlertPoster, ReceiverControl {
                     continue
                 }
                 stored.audience.targets.append(url.target)
+                stored.addresses[url.target.id] = url.address
                 stored.audience.rules += rules
                 stored.posters[url.target.id] = old.removeValue(forKey: url.target.id) ?? makePoster([url])
             }
@@ -168,7 +176,7 @@ package final class Receivers: AlertPoster, ReceiverControl {
     package func test(_ target: AlertTarget) async -> ReceiverTest {
         let now = SystemClock().instant
         let id = AlertID("starling-test/test/\(now.microseconds)")
-        let say = fixed.language
+        let (say, publicURL) = (live.values.language, live.values.publicURL)
         let text = say("This is a test of Starling's alerts, sent from \(fixed.node). Nothing is wrong.")
         let body: JSONTree = [
             "id": .text(id.text), "event": .text("start"), "kind": .text(AlertMessage.testKind),
@@ -176,7 +184,7 @@ package final class Receivers: AlertPoster, ReceiverControl {
             "peak": .text(now.description), "end": .null, "score": .number(0), "value": .number(0),
             "reason": .text(text), "finding": ["kind": .text(AlertMessage.testKind), "text": .text(text)],
             "occasion": .text("first"),
-            "model": .text("none"), "priority": .text("low"), "url": fixed.publicURL.map { .text($0 + "/") },
+            "model": .text("none"), "priority": .text("low"), "url": publicURL.map { .text($0 + "/") },
             "flock": .text(""), "node": .text(fixed.node),
         ]
         var delivery = AlertDelivery(

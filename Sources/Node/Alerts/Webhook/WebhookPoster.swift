@@ -1,7 +1,7 @@
 import Formats
 import Foundation
 import HTTPClient
-package import Messages
+import Messages
 package import Ports
 import Synchronization
 package import Telemetry
@@ -37,9 +37,10 @@ package final class WebhookPoster: AlertPoster {
     private let agent: String
     private let limits: Limits
     private let client: HTTPClient
-    private let mailer: Mailer?
+    /// That of the mail server which was used last.
+    private let mailer = Mutex<Mailer?>(nil)
     private let clock: LocalClock
-    private let language: Language
+    private let live: LiveSettings
     package let targets: [AlertTarget]
 
     /// - Parameters:
@@ -47,12 +48,12 @@ package final class WebhookPoster: AlertPoster {
     ///   - version: the program version, for `User-Agent`.
     ///   - clock: the time zone of the times in messages for people.
     package init(
-        _ urls: [WebhookURL], secret: String?, version: String, mail: MailServer? = nil, clock: LocalClock = .utc,
-        language: Language = .english, spent: QuotaFile = QuotaFile(),
+        _ urls: [WebhookURL], secret: String?, version: String, live: LiveSettings = LiveSettings(),
+        clock: LocalClock = .utc,
+        spent: QuotaFile = QuotaFile(),
         limits: Limits = Limits(), environment: [String: String] = ProcessInfo.processInfo.environment
     ) {
-        mailer = mail.map(Mailer.init)
-        (self.clock, self.language, self.spent) = (clock, language, spent)
+        (self.clock, self.live, self.spent) = (clock, live, spent)
         var known: Set<String> = []
         targets = urls.map(\.target).filter { known.insert($0.id).inserted }
         addresses = Mutex(Dictionary(urls.map { ($0.target.id, $0.address) }) { first, _ in first })
@@ -72,13 +73,15 @@ package final class WebhookPoster: AlertPoster {
             return .unanswered(reason: "unknown webhook target")
         }
         if let report = await report(askedBy: delivery, address, at: time) { return PostAnswer(report) }
-        let messages = address.form.messages(in: delivery.body, clock: clock, language: language, at: time)
+        let messages = address.form.messages(in: delivery.body, clock: clock, language: live.values.language, at: time)
         if messages.first.map(address.form.skips) == true { return .answered(status: 204, retryAfter: nil) }
         if let first = messages.first, let reason = await objection(to: first, of: delivery.key, address, at: time) {
             return .withheld(reason: reason)
         }
         if case .mail(let recipient) = address.form, let message = messages.first {
-            guard let mailer else { return .unanswered(reason: "mailto: needs the mail server in --smtp") }
+            guard let mailer = presentMailer() else {
+                return .unanswered(reason: "mailto: needs the mail server in --smtp")
+            }
             let sender = mailer.server.sender(to: recipient)
             let mail = message.mail(from: sender, to: recipient, delivery: delivery.key.deliveryID, at: time)
             return await mailer.send(mail, from: sender, to: recipient)
@@ -114,6 +117,14 @@ package final class WebhookPoster: AlertPoster {
                 status: answer.status, retryAfter: [inHeader, inBody].compactMap(\.self).max(), words: words)
         } catch {
             return .unanswered(reason: error.description)
+        }
+    }
+
+    private func presentMailer() -> Mailer? {
+        let server = live.values.mail
+        return mailer.withLock { mailer in
+            if mailer?.server != server { mailer = server.map(Mailer.init) }
+            return mailer
         }
     }
 
@@ -198,7 +209,7 @@ package final class WebhookPoster: AlertPoster {
     }
 
     package func close() async {
-        mailer?.close()
+        mailer.withLock { $0 }?.close()
         await client.close()
     }
 }

@@ -202,6 +202,11 @@ struct ConfigPlan {
                 json.key("formula")
                 json.write(formula)
             }
+            if let service = metric.service, service != old.service ?? nil {
+                words.append(("service", "service \(Self.words(of: old.service ?? nil)) → \(Self.words(of: service))"))
+                json.key("service")
+                json.write(service)
+            }
         }
         patch("device \(device), \(metric.type)", words, of: device.text, metric.type.text, body)
     }
@@ -257,6 +262,12 @@ struct ConfigPlan {
         let operands = formula.terms.map(\.words).joined(separator: " and ")
         return
             "\(formula.operation) of \(operands), times \(AlarmLimit.short(formula.scale)), plus \(AlarmLimit.short(formula.offset))"
+    }
+
+    private static func words(of service: ServicePlan?) -> String {
+        var json = JSONWriter()
+        json.write(service)
+        return service == nil ? "none" : String(decoding: json.bytes, as: UTF8.self)
     }
 
     private static func words(of range: ValidRange?) -> String {

@@ -99,7 +99,7 @@ extension Configuration {
     }
 
     private static func metric(_ value: ConfigValue, of device: DeviceID) throws(ConfigFault) -> OfMetric {
-        try value.allow("type", "name", "unit", "role", "valid", "formula", "holds_for", "measures")
+        try value.allow("type", "name", "unit", "role", "valid", "formula", "holds_for", "measures", "service")
         let type = try value.required("type").name(Metric.self)
         var metric = OfMetric(
             type: type, name: try text(value["name"], as: .metricName(type)),
@@ -114,6 +114,10 @@ extension Configuration {
         metric.measures = try text(value["measures"], as: .measures(type))
         if let given = value["valid"] { metric.valid = .some(given.isNull ? nil : try range(given)) }
         if let given = value["formula"] { metric.formula = .some(given.isNull ? nil : try formula(given, on: device)) }
+        if let given = value["service"] {
+            if !given.isNull { try given.allow(ServicePlan.members) }
+            metric.service = .some(given.isNull ? nil : try ServicePlan(given))
+        }
         return metric
     }
 

@@ -24,6 +24,7 @@ struct Configuration {
         /// `.some(nil)` removes the range.
         var valid: ValidRange??
         var formula: Formula??
+        var service: ServicePlan??
         var holdsFor: String?
         var measures: String?
     }
@@ -113,7 +114,7 @@ extension Configuration.Device {
             let isEmpty =
                 [metric.name, metric.unit, metric.role, metric.holdsFor, metric.measures].allSatisfy { $0 == nil }
                 && metric.valid == nil
-                && metric.formula == nil
+                && metric.formula == nil && metric.service == nil
             return isEmpty ? nil : metric
         }
         return name == nil && place == nil && kind == nil && labels == nil && device.metrics.isEmpty ? nil : device
@@ -173,6 +174,10 @@ extension JSONWriter {
                     if let formula = metric.formula {
                         json.key("formula")
                         json.write(formula)
+                    }
+                    if let service = metric.service {
+                        json.key("service")
+                        json.write(service)
                     }
                     guard let valid = metric.valid else { return }
                     json.key("valid")

@@ -64,8 +64,12 @@ struct RealEdits {
     private func request(of act: Act, _ root: SetupClient) throws -> ([String], [String: Any]) {
         switch act {
         case .name(let id, let name): return ([id], ["name": name])
-        case .movePlace(let from, let to):
-            return ([try root.list("/places").first { $0.text("path") == from }?.text("id") ?? "none"], ["path": to])
+        case .movePlace(let from, let to): return ([try root.id(ofPlace: from)], ["path": to])
+        case .setHolidays(let place, let isClosed):
+            let days = [-2.0, 2].map { Date(timeIntervalSinceNow: $0 * 86_400).ISO8601Format().prefix(10) }
+            return ([try root.id(ofPlace: place)], ["holidays": isClosed ? [days.joined(separator: "..")] : []])
+        case .setRota(let place, let who):
+            return ([try root.id(ofPlace: place)], ["rota": who.isEmpty ? [] : [["who": who]], "next_after": "1d"])
         case .replace(let old, let new, let namesMetric):
             return ([old.id], namesMetric ? ["by": new.id, "metrics": [old.metric: new.metric]] : ["by": new.id])
         case .drop(let sensor, let isDropped):
@@ -76,6 +80,10 @@ struct RealEdits {
             body["place"] = limit.place
             body["kind"] = limit.kind
             body["instead_of"] = limit.insteadOf
+            if limit.clause == .whileOpen { body["hours"] = "open" }
+            if limit.clause == .whileRunning {
+                body["while"] = ["device_id": Sensor.cue.id, "type": Sensor.cue.metric, "is": ["on"]]
+            }
             body["low"] = limit.bounds?.lowerBound
             body["high"] = limit.bounds?.upperBound
             if limit.bounds == nil { body["is"] = [LimitText.state] }
@@ -98,6 +106,10 @@ struct RealEdits {
 }
 
 extension SetupClient {
+    fileprivate func id(ofPlace path: String) throws -> String {
+        try list("/places").first { $0.text("path") == path }?.text("id") ?? "none"
+    }
+
     /// Empty if the answer is no list.
     func list(_ path: String) throws -> [[String: Any]] {
         try JSONSerialization.jsonObject(with: Data(ask("GET", path).body)) as? [[String: Any]] ?? []

@@ -16,6 +16,7 @@ final class RealPremises: Premises {
     private let phones: AlertReceiver
     private var edits: RealEdits
     private var reporting: Set<Sensor> = []
+    private var cueValue: Double?
     private var seen: Set<String> = []
     private var inForce = Deadline(in: .zero)
     private var mishapsCount = 0.0
@@ -52,6 +53,7 @@ final class RealPremises: Premises {
 
     private func report() throws {
         try post(reporting) { $0.value(Sensor.usualCelsius) }
+        if let cueValue { try post([.cue]) { _ in cueValue } }
         try flock.settle()
     }
 
@@ -67,6 +69,7 @@ final class RealPremises: Premises {
             outcome = try flock.perform(act)
         case .swap(let old, let new): reporting = reporting.filter { $0 != old }.union([new].compactMap { $0 })
         case .announce(let id, let place): try announce(id, place, number: manner.number)
+        case .setCue(let isOn): cueValue = isOn ? 1 : 0
         case .boot(let sensor): try say("booting", sensor)
         case .keepFile: _ = try flock.folder.write(config(["export"], at: node).output, to: "plant.json")
         case .applyFile: outcome = try applyFile(manner, at: node)
@@ -152,7 +155,8 @@ final class RealPremises: Premises {
                 try say(LimitText.state, sensor)
             }
         }
-        let sent = Deadline(in: Self.promised)
+        // A limit with a cue waits for news of that.
+        let sent = Deadline(in: Self.promised * (cueValue == nil ? 1 : 2))
         wait { sent.isPast && awaited.isSubset(of: rung()) }
         try report()
         return rung()

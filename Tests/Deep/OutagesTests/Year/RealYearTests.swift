@@ -13,7 +13,7 @@ extension Serial {
         func whatWasWatchedStaysWatched(seed: UInt64, onPostgres: Bool) async throws {
             let former = seed % 2 == 1 ? Inputs.formerProgram : nil
             var tally = Year.Tally()
-            let steps = Step.schedule(seed: seed, count: Self.stepsCount)
+            let steps = Step.schedule(seed: seed, count: Self.stepsCount, withTimes: seed % 4 == 2)
             let premises = try await RealPremises(onPostgres: onPostgres, former: former)
             if let breach = try await Year.live(steps, on: premises, tally: &tally) {
                 Issue.record("\(breach)\n\(steps)")
@@ -31,6 +31,13 @@ extension Serial {
             let steps = [Step(.setPhone, 582, 789, 160), Step(.fitSpare, 30, 530, 380)]
             let premises = try await RealPremises(onPostgres: false)
             #expect(try await Year.live(steps, on: premises, tally: &tally)?.description == nil)
+        }
+
+        @Test func aLimitRestsWhileEachNodeDies() async throws {
+            var tally = Year.Tally()
+            let premises = try await RealPremises(onPostgres: false)
+            #expect(try await Year.live(Step.restingThroughDeaths, on: premises, tally: &tally)?.description == nil)
+            #expect(tally.thawsRung > 0)
         }
 
         /// With `STARLING_BINARY` set to release 0.3, each of these fails.

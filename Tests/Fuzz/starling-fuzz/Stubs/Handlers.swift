@@ -13,6 +13,7 @@
 }
 
 typealias FallbackRoutes = OwnRoutes
+typealias GetDue = OwnRoutes
 typealias GetProtection = OwnRoutes
 typealias ChangeRoutes = OwnRoutes
 typealias LimitReach = OwnRoutes
@@ -25,3 +26,4 @@ typealias PostChange = OwnRoutes
 typealias ImportRoutes = OwnRoutes
 typealias PostReplace = OwnRoutes
 typealias SeenRoutes = OwnRoutes
+typealias SettingRoutes = OwnRoutes
