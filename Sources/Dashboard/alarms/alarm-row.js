@@ -37,7 +37,7 @@ function actionsFor(alarm) {
   const canBeNormal = isOn && isOnMetric(alarm) && !["limit", "forecast", "peers", "silence"].includes(alarm.what);
   return [
     alarm.accepted ? "" : alarm.acknowledged ? "unacknowledge" : "acknowledge",
-    alarm.shelved_until ? "unshelve" : (isOn || alarm.state === "unseen") && alarm.what !== "forecast" ? "shelve" : "",
+    alarm.shelved_until ? "unshelve" : (isOn || alarm.state === "unseen") && !["forecast", "due"].includes(alarm.what) ? "shelve" : "",
     alarm.accepted ? "reopen" : canBeNormal ? "accept" : "",
   ];
 }
@@ -156,7 +156,7 @@ export class AlarmRow {
     say(part.present, [this.#context.present(alarm), earlier, alarm.times > 1 && t`came back ${counted(alarm.times - 1, "time")}`, alsoOf(alarm)].filter(Boolean).join(", "));
     const advice = isOver ? "" : adviceFor(alarm);
     if (!isStill) say(part.advice, advice && t`What to do: ${isolated(advice)}`);
-    part.related.hidden = isSystem(alarm) || alarm.what === "forecast";
+    part.related.hidden = isSystem(alarm) || ["forecast", "due"].includes(alarm.what);
     part.note.hidden = !may("operate");
     part.device.href = linkOf(alarm);
     part.limit.href = `${linkOf(alarm)}&edit=limit`;

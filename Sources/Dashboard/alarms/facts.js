@@ -21,8 +21,18 @@ export const isSystem = (alarm) => alarm.cause === "system";
  * @param {Alarm} alarm
  */
 export const isMissing = (alarm) => alarm.what === "silence" && !alarm.finding?.of_series;
+/**
+ * Whether a calibration or a service falls due. Such an alarm is about no reading.
+ * @param {{what?: string, finding?: Finding}} alarm
+ */
+export const isDue = (alarm) => alarm.what === "due" || alarm.finding?.kind === "due";
+/**
+ * Whether a service falls due, whose hours the alarm's metric counts.
+ * @param {{what?: string, finding?: Finding}} alarm
+ */
+export const isService = (alarm) => isDue(alarm) && alarm.finding?.bound !== undefined;
 /** @param {Alarm} alarm */
-export const isOnMetric = (alarm) => !isMissing(alarm) && !isSystem(alarm) && (alarm.what !== "together" || alarm.finding?.kind === "context");
+export const isOnMetric = (alarm) => !isDue(alarm) && !isMissing(alarm) && !isSystem(alarm) && (alarm.what !== "together" || alarm.finding?.kind === "context");
 /**
  * The alarm, and the others of its device that it speaks for.
  * @param {Alarm} alarm
@@ -69,7 +79,7 @@ export function subjectOf(alarm) {
   if (isSystem(alarm)) return { device: t`Starling's ${t(alarm.what)}`, metric: "", place: "", unit: "" };
   return {
     device: isGroup(alarm) ? counted(alarm.devices, "device") : (alarm.device_name ?? names.device(id)),
-    metric: isOnMetric(alarm) ? (alarm.type_name ?? names.metric(id, type)) : "",
+    metric: isOnMetric(alarm) || isService(alarm) ? (alarm.type_name ?? names.metric(id, type)) : "",
     place: alarm.place ?? sharedPlace(devicesOf(alarm)),
     unit: alarm.unit ?? names.unit(id, type),
   };

@@ -1,14 +1,14 @@
 // The folded part of a limit's form: when the limit applies, and what to do about its alarm.
 
 import { names } from "../live/names.js";
-import { element, find, say } from "../parts/dom.js";
-import { exact, isolated } from "../parts/format.js";
+import { element } from "../parts/dom.js";
+import { isolated } from "../parts/format.js";
 import { t } from "../words/language.js";
 import { canRest, lengthText, lengths, secondsOf } from "./clause-words.js";
 import { field, input, select } from "./editor.js";
 import { HoursFields } from "./hours-fields.js";
-import { boundIn } from "./limits.js";
 import { deviceText, neighbours } from "./neighbours.js";
+import { TestFields } from "./test-fields.js";
 
 const SETTLINGS = ["5m", "10m", "20m", "30m", "1h", "2h"];
 const RESTS = ["30m", "1h", "2h", "4h", "12h", "1d"];
@@ -20,8 +20,7 @@ export class ClauseFields {
   #type;
   #limit;
   #part;
-  #states = element("div.editor-states", { role: "group", "aria-label": t("is in the state") });
-  #bounds;
+  #test = new TestFields();
   #rests;
   #hours;
 
@@ -36,20 +35,17 @@ export class ClauseFields {
     const part = (this.#part = {
       metric: select("while-type", "", []),
       device: select("while-device", other, [["", t("same device")], ...others.map((id) => [id, deviceText(id)])]),
-      low: input("while-low", "", { size: "6" }),
-      high: input("while-high", "", { size: "6" }),
       after: select("while-after", after, [["", lengthText("0m")], ...lengths(SETTLINGS, after)]),
       restMax: select("while-at-most", restMax, [["", t("automatic")], ...lengths(RESTS, restMax), ["never", t("without an end")]]),
       advice: input("advice", limit.advice ?? "", { placeholder: t("Shown with the alarm and in its messages") }),
     });
-    this.#bounds = [field("", part.low), field("", part.high)];
     const restHint = t("The limit applies if that metric is unknown or silent. After the longest rest, settling included, it applies anyway. “Automatic” allows a defrost 2 hours, and anything else no end.");
     this.#rests = [field(t("Time to settle"), part.after), field(t("Longest rest"), part.restMax), element("p.editor-hint", { text: restHint })];
     this.element = element(
       "details.editor-more.limit-clauses",
       { open: canRest(limit) },
       element("summary", { text: t("Only at times, and what to do") }),
-      element("div", {}, field(t("Only while…"), part.metric), field(t("Measured by"), part.device), this.#states, ...this.#bounds, ...this.#rests),
+      element("div", {}, field(t("Only while…"), part.metric), field(t("Measured by"), part.device), this.#test.element, ...this.#rests),
       this.#hours.element,
       element("div", {}, field(t("What to do"), part.advice)),
     );
@@ -80,20 +76,10 @@ export class ClauseFields {
   }
 
   #showTest() {
-    const part = this.#part;
-    const type = part.metric.value;
+    const type = this.#part.metric.value;
     const saved = this.#limit.while?.type === type ? this.#limit.while : undefined;
-    const chosen = saved?.is ?? [];
-    const states = [...new Set([...chosen, ...names.states(this.#device, type).map((one) => one.state)])];
-    const boxes = states.map((state) => element("label.check", {}, element("input", { type: "checkbox", name: "while-is", value: state, checked: chosen.includes(state) }), element("bdi", { text: state })));
-    this.#states.replaceChildren(element("span", { text: t("is in the state") }), ...boxes);
-    this.#states.hidden = states.length === 0;
-    [part.low.value, part.high.value] = [exact(saved?.low ?? ""), exact(saved?.high ?? "")];
-    const unit = names.unit(this.#device, type) && ` (${isolated(names.unit(this.#device, type))})`;
-    [t`is at least${unit}`, t`is at most${unit}`].forEach((label, index) => {
-      say(find(this.#bounds[index], "span"), label);
-      this.#bounds[index].hidden = !type || (states.length > 0 && !part.low.value && !part.high.value);
-    });
+    this.#test.show(this.#device, type, saved);
+    this.#test.element.hidden = !type;
     for (const one of this.#rests) one.hidden = !type;
   }
 
@@ -110,18 +96,8 @@ export class ClauseFields {
     const type = part.metric.value;
     if (!type && part.device.value && part.device.value !== this.#limit.while?.device_id) throw fault(part.metric, t("choose a metric of that device"));
     if (!type) return undefined;
-    const boxes = [...this.#states.querySelectorAll("input")];
-    const is = boxes.filter((box) => box.checked).map((box) => box.value);
-    const [low, high] = [part.low, part.high].map((control) => {
-      const value = boundIn(control, names.unit(this.#device, type));
-      if (value === null && control.value.trim()) throw fault(control, t`type a number, such as ${exact(7.5)}`);
-      return value ?? undefined;
-    });
-    const hasBounds = low !== undefined || high !== undefined;
-    if (is.length > 0 && hasBounds) throw fault(boxes[0], t("choose either states or values"));
-    if (is.length === 0 && !hasBounds) throw fault(boxes[0] ?? part.low, t`say what ${isolated(names.metric(this.#device, type))} must show for the limit to apply`);
-    if ((low ?? -Infinity) > (high ?? Infinity)) throw fault(part.high, t("type a number above the first"));
+    const test = this.#test.read(fault, t`say what ${isolated(names.metric(this.#device, type))} must show for the limit to apply`);
     if (secondsOf(part.restMax.value) <= secondsOf(part.after.value)) throw fault(part.restMax, t("the longest rest must be longer than the time to settle"));
-    return { device_id: part.device.value || undefined, type, is: hasBounds ? undefined : is, low, high, after: part.after.value || undefined, at_most: part.restMax.value || undefined };
+    return { device_id: part.device.value || undefined, type, ...test, after: part.after.value || undefined, at_most: part.restMax.value || undefined };
   }
 }

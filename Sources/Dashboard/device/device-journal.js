@@ -1,6 +1,6 @@
 // The notes, the planned work and the struck readings of one device.
 
-import { entries, journal } from "../live/journal.js";
+import { entries, isNear, journal } from "../live/journal.js";
 import { element } from "../parts/dom.js";
 import { EntryList } from "../records/entries.js";
 import { t } from "../words/language.js";
@@ -34,8 +34,9 @@ export class DeviceJournal {
     const isNoted = JSON.stringify(notes) !== JSON.stringify(this.notes);
     this.notes = notes;
     this.#list.show([...notes, ...strikes].sort((one, other) => Date.parse(other.written) - Date.parse(one.written)), this.#id);
-    this.#work.show(work, this.#id);
-    [this.element.hidden, this.work.hidden] = [notes.length + strikes.length === 0, work.length === 0];
+    const near = work.filter(isNear);
+    this.#work.show(near, this.#id);
+    [this.element.hidden, this.work.hidden] = [notes.length + strikes.length === 0, near.length === 0];
     const struck = strikes.map(({ id }) => id).join();
     if (struck !== (this.#strikes ?? struck)) this.#listener.struck();
     else if (isNoted) this.#listener.noted();

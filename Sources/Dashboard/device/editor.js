@@ -15,13 +15,22 @@ export const select = (name, chosen, choices) => element("select.select", { name
 /** @param {string} act @param {string} text @param {() => unknown} click */
 export const button = (act, text, click) => element("button.button.small", { type: "button", text, data: { act }, on: { click } });
 
+/** @param {string} name @param {string} text */
+export const checkbox = (name, text, checked = false, value = "") => element("label.check", {}, element("input", { type: "checkbox", name, value, checked }), element("bdi", { text }));
+
+/** @param {string} label @param {string} name @param {string[][]} choices value and text of each @param {string[]} chosen */
+export function checks(label, name, choices, chosen) {
+  const group = element("div.editor-states", { role: "group", "aria-label": label }, element("span", { text: label }), ...choices.map(([value, text]) => checkbox(name, text, chosen.includes(value), value)));
+  return { element: group, read: () => [...group.querySelectorAll("input")].filter((box) => box.checked).map((box) => box.value) };
+}
+
 let listsCount = 0;
 
-/** @param {HTMLElement} control @param {string[]} values */
-export function suggestions(control, values) {
+/** @param {HTMLElement} control @param {string[]} values @param {Map<string, string>} [labels] */
+export function suggestions(control, values, labels) {
   const id = `suggestions-${++listsCount}`;
   control.setAttribute("list", id);
-  return element("datalist", { id }, ...values.map((value) => element("option", { value })));
+  return element("datalist", { id }, ...values.map((value) => element("option", { value, label: labels?.get(value) })));
 }
 
 /**

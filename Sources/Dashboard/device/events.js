@@ -1,5 +1,7 @@
 // Decides where an alarm or an episode belongs on the device's page.
 
+import { isDue } from "../alarms/facts.js";
+
 /** The detector of a whole device. The node files its findings under whichever metric arrived last. */
 const DEVICE_MODEL = "device-watch@";
 
@@ -22,7 +24,7 @@ export const isSilence = (event) => event.what === "silence" || ("kind" in event
  * Returns the metric that an event is about, or "" for the whole device.
  * @param {Alarm | Episode} event
  */
-export const metricOf = (event) => (isTogether(event) || (isSilence(event) && !event.finding?.of_series) ? "" : event.type);
+export const metricOf = (event) => (isTogether(event) || isDue(event) || (isSilence(event) && !event.finding?.of_series) ? "" : event.type);
 
 /** @param {Alarm | Episode} event @returns {[number, number]} */
 export const timesOf = ({ start, end }) => [Date.parse(start), end === null ? Infinity : Date.parse(end)];
@@ -35,5 +37,5 @@ export const timesOf = ({ start, end }) => [Date.parse(start), end === null ? In
 export function covers(alarm, episode) {
   if (episode.alarm_id === alarm.id) return true;
   const [[start, end], [from, to]] = [timesOf(alarm), timesOf(episode)];
-  return isSilence(alarm) === isSilence(episode) && metricOf(alarm) === metricOf(episode) && from <= end && to >= start;
+  return isDue(alarm) === isDue(episode) && isSilence(alarm) === isSilence(episode) && metricOf(alarm) === metricOf(episode) && from <= end && to >= start;
 }

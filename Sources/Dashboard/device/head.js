@@ -1,5 +1,6 @@
 // The top of the device's page: name, state, place and labels, with the forms that change them.
 
+import { calibrationForm } from "../due/forms.js";
 import { names } from "../live/names.js";
 import { may } from "../live/session.js";
 import { StarterOffers } from "../naming/kinds.js";
@@ -44,8 +45,9 @@ export class DeviceHead {
     const work = button("work", t("Planned work"), () => this.#editor.open(workForm(context.id, context.site.feed.now)));
     const derive = button("derive", t("Derived metric"), () => this.#editor.open(formulaForm(context)));
     const replace = button("replace", t("Replace"), () => this.#editor.open(replaceForm(context.id, context.site, [...types].sort(), this.#planned, askStored)));
+    const calibrate = button("calibration", t("Calibration"), () => this.#editor.open(calibrationForm(context.id)));
     this.#types = types;
-    this.#acts = element("div.device-acts", {}, rename, note, this.#retire, ...more("more-device", work, replace, relearn, derive, remove));
+    this.#acts = element("div.device-acts", {}, rename, note, this.#retire, ...more("more-device", work, calibrate, replace, relearn, derive, remove));
     this.element = element("header.device-head", {}, this.#name, this.#state, this.#acts, this.#about, this.#replacement, this.#editor.element, offers.element);
   }
 

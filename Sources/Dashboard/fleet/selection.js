@@ -1,7 +1,8 @@
-// Selects devices on the first page, and gives them all a kind or a place as one change.
+// Selects devices on the first page, and gives them all a kind, a place or dates of calibration as one change.
 
 import { MOVE_MILLISECONDS } from "../changes/places.js";
 import { Editor, button, field, input, mistake, suggestions } from "../device/editor.js";
+import { calibrationFields } from "../due/forms.js";
 import { json } from "../live/api.js";
 import { names } from "../live/names.js";
 import { StarterOffers, kindSuggestions } from "../naming/kinds.js";
@@ -33,12 +34,14 @@ export class Selection {
 
   open() {
     const [kind, place] = [input("kind", "", { size: "14", autocapitalize: "off" }), input("place", "")];
+    const dates = calibrationFields();
+    const calibration = element("details.editor-more", {}, element("summary", { text: t("Calibration") }), element("div", {}, ...dates.fields));
     const bar = element("div.selecting-bar", {}, this.#all, this.#none, this.#said);
     const hint = element("p.editor-hint", { text: t("Click devices, or search and select all that are shown. An empty field changes nothing, and “-” removes a value.") });
     this.#editor.open({
       title: t("Kind and place of many devices"),
-      fields: [bar, field(t("Kind"), kind), suggestions(kind, kindSuggestions()), field(t("Place"), place), suggestions(place, names.places()), hint],
-      save: () => this.#save([kind, place]),
+      fields: [bar, field(t("Kind"), kind), suggestions(kind, kindSuggestions()), field(t("Place"), place), suggestions(place, names.places()), calibration, hint],
+      save: () => this.#save([kind, place], dates.read()),
       closed: () => {
         this.isOpen = false;
         this.#clear();
@@ -88,12 +91,12 @@ export class Selection {
     say(this.#said, t`${count(size)} selected` + (unseen > 0 ? t`, ${count(unseen)} of them not shown` : ""));
   }
 
-  /** @param {HTMLInputElement[]} controls */
-  async #save(controls) {
+  /** @param {HTMLInputElement[]} controls @param {Record<string, string | null>} dates */
+  async #save(controls, dates) {
     const filled = controls.filter((one) => one.value.trim());
     if (this.#ids.size === 0) throw mistake(this.#all, t("select at least one device"));
-    if (filled.length === 0) throw mistake(controls[0], t("type a kind or a place"));
-    const set = Object.fromEntries(filled.map((one) => [one.name, one.value.trim() === "-" ? null : one.value.trim()]));
+    if (filled.length + Object.keys(dates).length === 0) throw mistake(controls[0], t("type a kind, a place or a date"));
+    const set = { ...dates, ...Object.fromEntries(filled.map((one) => [one.name, one.value.trim() === "-" ? null : one.value.trim()])) };
     const edits = [...this.#ids].map((id) => ({ what: "device", id, set }));
     await json("/changes", { method: "POST", body: { edits }, timeout: MOVE_MILLISECONDS });
     tell(t`Saved for ${counted(edits.length, "device")}. You can undo that under “Changes”.`);

@@ -6,7 +6,7 @@ import { t } from "../words/language.js";
 
 /** The routes that RouteTable.swift marks as edits. All others refuse a dry run. */
 const EDITS = [
-  /^\/(names|mute|fallback|phone|broker|modbus\/links)$/,
+  /^\/(names|mute|fallback|phone|broker|settings|modbus\/links)$/,
   /^\/(limits|work|places|changes|people|keys)(\/|$)/,
   /^\/receivers\/[^/]+$/,
   /^\/devices\/[^/]+(\/(metrics\/[^/]+|replace|retire))?$/,

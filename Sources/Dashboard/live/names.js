@@ -8,6 +8,9 @@ import { onNews, tellOtherTabs } from "./news.js";
 import { Poller } from "./poller.js";
 import { isObject } from "./shapes.js";
 
+/** @typedef {{calibrated?: string | null, calibration_due?: string | null}} Calibration */
+/** @typedef {{every_hours: number} & import("../device/test-fields.js").Test} Service */
+
 /** An unchanged list costs only a 304. */
 const PACE = { shown: 15000 };
 /** While the word of a state is missing, the list is asked for this often. */
@@ -42,14 +45,15 @@ function unified(place, spellings) {
   return path;
 }
 
-/** @param {NamedDevice} device @param {Map<string, string>} spellings */
+/** @param {NamedDevice & Calibration} device @param {Map<string, string>} spellings */
 function entryOf(device, spellings) {
   const [name, kind, place] = [text(device.name), text(device.kind), unified(text(device.place), spellings)];
   const labels = isObject(device.labels) ? device.labels : {};
   const metrics = Array.isArray(device.metrics) ? device.metrics.filter(isObject) : [];
   const searched = [device.device_id, name, place, kind, ...Object.entries(labels).map((label) => label.join("="))];
   for (const metric of metrics) searched.push(metric.type, text(metric.name));
-  return { name, place, kind, labels, metrics, replaces: text(device.replaces), replacedBy: text(device.replaced_by), searched: folded(searched.join("\n")) };
+  const dates = { calibrated: text(device.calibrated), due: text(device.calibration_due) };
+  return { name, place, kind, labels, metrics, ...dates, replaces: text(device.replaces), replacedBy: text(device.replaced_by), searched: folded(searched.join("\n")) };
 }
 
 export class Names {
@@ -134,6 +138,23 @@ export class Names {
     return this.#metric(id, type)?.[field] ?? "";
   }
 
+  /** @param {string} id */
+  calibration(id) {
+    const { calibrated = "", due = "" } = this.#devices.get(id) ?? {};
+    return { calibrated, calibration_due: due };
+  }
+
+  /** @param {string} id @param {string} type @returns {{type?: string, service?: Service, serviced?: string}} */
+  upkeep(id, type) {
+    return this.#metric(id, type) ?? {};
+  }
+
+  /** @param {string} id @returns {boolean} whether a calibration or a service of the device can fall due */
+  hasUpkeep(id) {
+    const device = this.#devices.get(id);
+    return Boolean(device?.due || device?.metrics.some((metric) => "service" in metric));
+  }
+
   /** @param {string} id @param {string} type @returns {Formula | undefined} */
   formula(id, type) {
     return this.#metric(id, type)?.formula;
@@ -213,13 +234,13 @@ export class Names {
     return this.#listeners.add(listener);
   }
 
-  /** @param {string} id @param {DevicePatch} patch @param {Record<string, string>} [dating] */
+  /** @param {string} id @param {DevicePatch & Calibration} patch @param {Record<string, string>} [dating] */
   async setDevice(id, patch, dating) {
     await api.patchDevice(id, patch, dating);
     await this.refresh();
   }
 
-  /** @param {string} id @param {string} type @param {MetricPatch} patch @param {Record<string, string>} [dating] */
+  /** @param {string} id @param {string} type @param {MetricPatch & {service?: Service | null, serviced?: string}} patch @param {Record<string, string>} [dating] */
   async setMetric(id, type, patch, dating) {
     await api.patchMetric(id, type, patch, dating);
     await this.refresh();

@@ -9,6 +9,7 @@ import { Limits } from "../device/limits.js";
 import { MetricList } from "../device/metric-list.js";
 import { PastEvents } from "../device/past-events.js";
 import { RangeBar } from "../device/range-bar.js";
+import { DueList } from "../due/list.js";
 import { alarms } from "../live/alarms.js";
 import * as api from "../live/api.js";
 import { names } from "../live/names.js";
@@ -38,6 +39,7 @@ export class DevicePage {
   #metrics;
   #past;
   #journal;
+  #due;
   #alarms;
   #part = {
     refused: element("p.notice", { hidden: true }),
@@ -64,6 +66,7 @@ export class DevicePage {
     this.#context = { site, id, range: this.#bar.range, moved: this.#bar.moved, limits, notes, types, choose: (type) => this.#metrics.choose(type) };
     this.#metrics = new MetricList(this.#context, query);
     this.#head = new DeviceHead(this.#context, this.#metrics.types, () => this.#askStored());
+    this.#due = new DueList(site, "", id);
     this.#past = new PastEvents(this.#context);
     this.#alarms = new DeviceAlarms(this.#context, (current) => {
       this.#metrics.takeAlarms(current);
@@ -79,7 +82,7 @@ export class DevicePage {
     const { refused, stale, none, stored, unstored, reasons } = this.#part;
     unstored.append(reasons);
     const hint = element("p.hint", { text: t("Drag over a chart to look closer, with Shift to move along; double-click goes back. Keys: arrows, + and −, 0.") });
-    this.element = element("div.device-page", {}, this.#head.element, refused, stale, this.#journal.work, this.#alarms.element, this.#bar.element, this.#past.element, none, this.#metrics.element, this.#journal.element, hint, stored, unstored);
+    this.element = element("div.device-page", {}, this.#head.element, refused, stale, this.#journal.work, this.#alarms.element, this.#due.element, this.#bar.element, this.#past.element, none, this.#metrics.element, this.#journal.element, hint, stored, unstored);
     // A hidden tab receives no readings, so its charts have a gap when it returns.
     const returned = () => document.visibilityState === "visible" && this.#load();
     document.addEventListener("visibilitychange", returned);
@@ -100,6 +103,7 @@ export class DevicePage {
     const { site, id } = this.#context;
     this.#metrics.add(site.history.types(id));
     this.#showNames();
+    this.#due.show();
     this.changed();
     if (this.#bar.isChosen) this.#metrics.start();
     await this.#ask();
@@ -191,6 +195,7 @@ export class DevicePage {
     const hasMoved = range.tick(site.feed.now) && Math.abs(range.to - this.#drawnTo) >= MOVED_SHARE * (range.following ?? 0);
     if (hasMoved) this.#drawnTo = range.to;
     for (const chart of this.#metrics.charts) chart.tick(hasMoved);
+    this.#due.tick();
     const isDue = performance.now() >= this.#askAt;
     if (isDue) this.#ask();
     if (isDue || this.#hasNews) this.#past.load();
@@ -208,6 +213,6 @@ export class DevicePage {
   dispose() {
     this.#isDisposed = true;
     for (const stop of this.#stops) stop();
-    for (const part of [this.#bar, this.#metrics, this.#alarms, this.#journal]) part.dispose();
+    for (const part of [this.#bar, this.#metrics, this.#alarms, this.#journal, this.#due]) part.dispose();
   }
 }

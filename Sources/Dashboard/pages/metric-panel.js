@@ -9,6 +9,7 @@ import { LimitForm } from "../device/limit-form.js";
 import { heldFor, limitText, newLimit, proposedBound } from "../device/limits.js";
 import { MetricChart } from "../device/metric-chart.js";
 import { formulaForm, formulaText } from "../device/sensor-forms.js";
+import { serviceForm } from "../due/forms.js";
 import { names } from "../live/names.js";
 import { may } from "../live/session.js";
 import { element, mark, say } from "../parts/dom.js";
@@ -52,12 +53,13 @@ export class MetricPanel {
       rename: button("name-metric", t("Name, unit"), () => this.#editor.open(metricForm(context.id, type))),
       note: button("note-metric", t("Note"), () => this.#openPicking(noteForm({ device_id: context.id, type }, Math.min(context.range.to, context.site.feed.now)))),
       strike: button("strike", t("Strike out"), () => this.#openPicking(strikeForm(context.id, type, this.chart.oddest))),
+      service: button("service", t("Service"), () => this.#editor.open(serviceForm(context.id, type, () => this.#editor.close()))),
       compare: element("a.button.small", { text: t("Compare"), href: `#/compare?${new URLSearchParams({ series: `${context.id}\t${type}` })}`, data: { act: "compare" } }),
       save: button("export-metric", t("CSV"), () => exportReadings(context, [type])),
       legend: element("div.chart-keys"),
     };
-    const { name, value, alarm, reason, limit, rename, note, strike, compare, save, legend } = this.#part;
-    [this.#more, this.#rare] = more("more-metric", rename, note, strike, compare, save);
+    const { name, value, alarm, reason, limit, rename, note, strike, service, compare, save, legend } = this.#part;
+    [this.#more, this.#rare] = more("more-metric", rename, note, strike, service, compare, save);
     const head = element("header.metric-head", {}, element("h2", {}, name), value, alarm, reason, element("div.metric-acts", {}, limit, this.#more, this.#rare));
     this.element.append(head, this.#editor.element, this.chart.element, legend);
   }
@@ -84,8 +86,8 @@ export class MetricPanel {
     mark(this.element, "chosen", isChosen);
     this.element.setAttribute("aria-label", name);
     this.chart.element.setAttribute("aria-label", t`Chart of ${name}. Arrow keys move along, plus and minus zoom, 0 goes back.`);
-    for (const control of [part.limit, part.rename, part.note, part.strike, part.compare, part.save, this.#more]) control.setAttribute("aria-label", `${control.textContent}: ${name}`);
-    part.limit.hidden = part.rename.hidden = part.note.hidden = part.strike.hidden = !may("operate");
+    for (const control of [part.limit, part.rename, part.note, part.strike, part.service, part.compare, part.save, this.#more]) control.setAttribute("aria-label", `${control.textContent}: ${name}`);
+    part.limit.hidden = part.rename.hidden = part.note.hidden = part.strike.hidden = part.service.hidden = !may("operate");
     // A metric that nobody has named yet needs that first.
     if (names.isKnown && name === this.#type && !unit && this.#rare.contains(part.rename)) this.#more.before(part.rename);
     const keys = own.map((limit) => {

@@ -18,6 +18,7 @@ const OTHERS = {
   "hand-over": async () => (await import("../records/hand-over-page.js")).HandOverPage,
   changes: async () => (await import("../changes/page.js")).ChangesPage,
   limits: async () => (await import("../limits/page.js")).LimitsPage,
+  due: async () => (await import("../limits/page.js")).DuePage,
   wall: async () => (await import("../wall/page.js")).WallPage,
   names: async () => (await import("./names.js")).NamesPage,
   cluster: async () => (await import("./cluster.js")).ClusterPage,
@@ -33,7 +34,7 @@ const loaded = new Map();
 let charts = null;
 
 /** @type {Record<string, string>} */
-const HEADS = { place: "", log: "anomalies", "hand-over": "anomalies", changes: "anomalies", use: "compare", wall: "compare", models: "cluster" };
+const HEADS = { place: "", due: "limits", log: "anomalies", "hand-over": "anomalies", changes: "anomalies", use: "compare", wall: "compare", models: "cluster" };
 
 /**
  * The page whose link in the header stands for a page.

@@ -35,3 +35,6 @@ export const deviceAddress = (id, values = {}) => `#/device/${encodeURIComponent
 
 /** @param {string} place a path @param {Record<string, string>} values */
 export const placeAddress = (place, values = {}) => (place ? `#/place/${place.split("/").map(encodeURIComponent).join("/")}` : "#/") + queryOf(values);
+
+/** @param {string} setting its name in the API */
+export const settingAddress = (setting) => `#/setup${queryOf({ setting })}`;

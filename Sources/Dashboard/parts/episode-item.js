@@ -1,7 +1,7 @@
 // One line of History: when, what, why, for how long, and what people did.
 
 import { recordOf } from "../alarms/alarm-row.js";
-import { endingOf, isActive, isLimitLater } from "../alarms/facts.js";
+import { endingOf, isActive, isDue, isLimitLater, isService } from "../alarms/facts.js";
 import { names } from "../live/names.js";
 import { t } from "../words/language.js";
 import { deviceAddress } from "./address.js";
@@ -19,7 +19,7 @@ export function episodeItem(entry, now) {
   const end = entry.end ? Date.parse(entry.end) : null;
   const length = end === null ? t`going on for ${duration(now - start)}` : end > start ? t`lasted ${duration(end - start)}` : t("one reading");
   const alarm = "priority" in entry ? entry : null;
-  const word = "priority" in entry ? entry.priority : entry.finding?.of_series ? "silent" : KINDS[entry.kind];
+  const word = "priority" in entry ? entry.priority : entry.finding?.of_series ? "silent" : isDue(entry) ? "Due" : KINDS[entry.kind];
   // The line stands under the day of its start, so a time without a date means that day.
   /** @param {number} time */
   const timeText = (time) => (dateOf(time) === dateOf(start) ? minuteOf(time) : moment(time, start));
@@ -43,9 +43,9 @@ function subject(entry, start, end) {
   const cause = "priority" in entry ? entry.cause : entry.kind;
   if (cause === "system") return [element("a.where", { href: "#/cluster", text: t`Starling's ${t(entry.what ?? "")}` })];
   const isMissing = (cause === "silence" || entry.what === "silence") && !entry.finding?.of_series;
-  const type = isMissing || entry.what === "together" ? "" : entry.type;
+  const type = isMissing || entry.what === "together" || (isDue(entry) && !isService(entry)) ? "" : entry.type;
   const margin = Math.max((end ?? start) - start, MARGIN_MILLISECONDS);
-  const address = deviceAddress(id, end === null ? { type } : { type, from: String(start - margin), to: String(end + margin) });
+  const address = deviceAddress(id, end === null || isDue(entry) ? { type } : { type, from: String(start - margin), to: String(end + margin) });
   const where =
     cause === "fleet"
       ? element("span.where", { text: "devices" in entry ? counted(entry.devices, "device") : t("Many devices") })

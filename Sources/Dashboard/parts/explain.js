@@ -3,7 +3,7 @@
 
 import { names } from "../live/names.js";
 import { language, t } from "../words/language.js";
-import { count, counted, duration, isolated, when } from "./format.js";
+import { calendarDay, count, counted, duration, isolated, number, when } from "./format.js";
 import { Measure } from "./measure.js";
 
 /** The kinds of finding that say that the value is too high or too low. */
@@ -22,6 +22,7 @@ const KINDS = {
   silence: t("no readings"),
   limit: t("outside its limit"),
   forecast: t("heading for its limit"),
+  due: t("a calibration or a service is due"),
   system: t("Starling itself is in trouble"),
 };
 
@@ -107,6 +108,7 @@ function ofDevice(finding, alarm) {
     case "off_together": return t`${metrics} are both away from their usual values`;
     case "disagreement": return t`${metrics} do not move together as they usually do`;
     case "context": return t`${metrics} is ${measureOf(alarm).of(finding.value ?? NaN)}`;
+    case "due": return due(finding);
     case "silence": return silence(finding, alarm);
     case "offline": return t`${silence(finding, alarm)}; it is reported offline`;
     case "expired": return t`${silence(finding, alarm)}; its last value has expired`;
@@ -138,16 +140,25 @@ function forecast({ bound = NaN, seconds = 0 }, measure) {
 }
 
 /** @param {Finding} finding @param {Measure} measure */
-function peers({ value = 0, expected = 0, side, peers: number = 0 }, measure) {
+function peers({ value = 0, expected = 0, side, peers: others = 0 }, measure) {
   const percent = Math.round((100 * Math.abs(value - expected)) / expected);
   const isShare = !measure.isTemperature && value >= 0 && percent >= 10 && percent <= 100;
   const than = isShare ? t`gives ${count(percent)} % ${value < expected ? t("less") : t("more")}` : measure.word(side ?? "");
-  return t`${than} than its ${counted(number, "peer")}: ${measure.of(value)}, where they have ${measure.of(expected)}`;
+  return t`${than} than its ${counted(others, "peer")}: ${measure.of(value)}, where they have ${measure.of(expected)}`;
 }
 
 /** @param {Finding} finding @param {Measure} measure */
-function split({ value = NaN, expected = NaN, peers: number = 0, apart = 0 }, measure) {
-  return t`its group has split: ${count(apart)} of ${count(apart + number)} are near ${measure.of(value)}, and the others near ${measure.of(expected)}`;
+function split({ value = NaN, expected = NaN, peers: others = 0, apart = 0 }, measure) {
+  return t`its group has split: ${count(apart)} of ${count(apart + others)} are near ${measure.of(value)}, and the others near ${measure.of(expected)}`;
+}
+
+/** @param {Finding & {date?: string, overdue?: boolean}} finding */
+function due({ text, date, overdue, peers: others = 0, value = NaN, bound = NaN }) {
+  if (language === "en" && text) return text;
+  if (!date) return (overdue ?? value >= bound) ? t`has run ${number(value)} hours, and its service was due at ${number(bound)}` : t`has run ${number(value)} of the ${number(bound)} hours until its service`;
+  const day = language === "en" ? date : calendarDay(date);
+  const like = others === 0 ? "" : others === 1 ? t(", like that of 1 other sensor") : t`, like that of ${number(others)} other sensors`;
+  return (overdue ? t`its calibration was due on ${day}` : t`its calibration is due on ${day}`) + like;
 }
 
 /** @param {number} seconds */

@@ -183,6 +183,8 @@ export function when(milliseconds, now = Date.now()) {
 export const dayOf = (milliseconds) => day(new Date(milliseconds));
 /** @param {number} milliseconds */
 export const dayAndYearOf = (milliseconds) => dayAndYear(new Date(milliseconds));
+/** @param {string} text a date without a zone, such as `2027-11-20` */
+export const calendarDay = (text) => (Date.parse(`${text}T12:00`) ? dayAndYearOf(Date.parse(`${text}T12:00`)) : text);
 /**
  * Includes the year, because a list may span two.
  * @param {number} milliseconds

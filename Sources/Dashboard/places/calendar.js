@@ -1,9 +1,8 @@
-// The calendar of a place: its opening hours and its holidays, with those that it has from the places around it.
+// The calendar of a place: its opening hours, holidays and recurring work, with those that it has from the places around it.
 
 import { USUAL_HOURS, hoursText, writtenHours } from "../device/clause-words.js";
 import { Editor, VERBATIM, button, field, input, mistake, suggestions } from "../device/editor.js";
 import { hasSomePlaces, may } from "../live/session.js";
-import { placeAddress } from "../parts/address.js";
 import { renew } from "../parts/arrange.js";
 import { element, say } from "../parts/dom.js";
 import { count, counted, fieldTime, isolated } from "../parts/format.js";
@@ -11,29 +10,21 @@ import { confirmed, tell } from "../parts/notice.js";
 import { t } from "../words/language.js";
 import { daysText, holidayOf, holidayText, repeatText, yearly } from "./holidays.js";
 import * as requests from "./requests.js";
+import { PlaceTab, panel, source } from "./tab.js";
+import { WorkPanel } from "./work.js";
 
 /** `CalendarPatch.fileBytesMax`. */
 const MEBIBYTES_MAX = 2;
 /** `PlaceCalendar.Holiday.daysMax`. */
 const DAYS_MAX = 366;
 const DAY_MILLISECONDS = 86400000;
-const ASK_EVERY_MILLISECONDS = 30000;
 
-/** @param {PlantPlace} place */
-const source = ({ path }) => element("a.quiet", { href: placeAddress(path, { tab: "calendar" }), text: t`as in ${isolated(path)}` });
-
-export class CalendarView {
-  element;
+export class CalendarView extends PlaceTab {
   #site;
-  #path;
-  /** @type {PlantPlace[]} This place and those around it. Empty while it is unknown. */
-  #places = [];
-  #round = 0;
-  #askAt = Infinity;
+  #work = new WorkPanel(this);
   #editors = { hours: new Editor(), holiday: new Editor() };
   #file = element("input", { type: "file", accept: ".ics,text/calendar", hidden: true, on: { change: () => this.#upload() } });
   #part = {
-    said: element("p.quiet", { role: "status", text: t("asking…") }),
     hours: element("p.setting-facts.opening-hours"),
     coming: element("ul.holidays", { tabindex: "-1" }),
     none: element("p.quiet", { text: t("No holiday is coming.") }),
@@ -43,43 +34,22 @@ export class CalendarView {
     unseen: element("p.quiet", { text: t("The places around yours may add hours and holidays that you cannot see.") }),
   };
   #past = element("details.past-holidays", {}, this.#part.pastTitle, this.#part.past);
-  #panels;
 
   /** @param {Site} site @param {string} path */
   constructor(site, path) {
+    super(path);
     this.#site = site;
-    this.#path = path;
     const part = this.#part;
-    /** @param {string} title @param {HTMLElement[]} acts @param {Child[]} content */
-    const panel = (title, acts, ...content) => element("section.panel", { "aria-label": title }, element("header.tools", {}, element("h2", { text: title }), ...(may("operate") ? acts : [])), ...content);
     const about = element("p.quiet", { text: t("A limit can apply only while its place is open, or only while it is closed. On a holiday the place is closed all day.") });
     const holidayActs = [button("add-holiday", t("Add a holiday"), () => this.#addHoliday()), button("upload-holidays", t("Upload an .ics file"), () => this.#file.click()), this.#file];
-    this.#panels = element(
-      "div.side-by-side",
-      { hidden: true },
-      panel(t("Opening hours"), [button("opening-hours", t("Set the hours"), () => this.#editHours())], part.hours, this.#editors.hours.element, about, part.unseen),
-      panel(t("Holidays"), holidayActs, this.#editors.holiday.element, part.result, part.coming, part.none, this.#past),
-    );
-    this.element = element("div.calendar", {}, part.said, this.#panels);
+    const hours = panel(t("Opening hours"), [button("opening-hours", t("Set the hours"), () => this.#editHours())], part.hours, this.#editors.hours.element, about, part.unseen);
+    const holidays = panel(t("Holidays"), holidayActs, this.#editors.holiday.element, part.result, part.coming, part.none, this.#past);
+    this.panels.append(element("div.side-by-side", {}, element("div.place-panels", {}, hours, this.#work.element), holidays));
   }
 
-  async show() {
-    const round = ++this.#round;
-    this.#askAt = performance.now() + ASK_EVERY_MILLISECONDS;
-    try {
-      const places = await requests.ownAndAround(this.#path);
-      if (round !== this.#round) return;
-      this.#places = places;
-      say(this.#part.said, "");
-      this.#panels.hidden = places.length === 0;
-      if (places.length > 0) this.#show();
-    } catch (error) {
-      say(this.#part.said, t`Not known: ${error.message}.`);
-    }
-  }
-
-  #show() {
-    const [part, places] = [this.#part, this.#places];
+  draw() {
+    const [part, places] = [this.#part, this.places];
+    this.#work.draw();
     const giver = places.find((place) => place.open);
     const hours = element(giver ? "b" : "span", { text: giver?.open ? hoursText(giver.open) : t("No opening hours are set.") });
     renew(part.hours, [hours, ...(giver && giver !== places[0] ? [source(giver)] : [])]);
@@ -98,7 +68,7 @@ export class CalendarView {
 
   /** @param {PlantPlace} place whose holiday it is @param {Holiday[]} years */
   #item(place, years) {
-    const isOwn = place === this.#places[0];
+    const isOwn = place === this.places[0];
     const facts = element("p.setting-facts", {}, element("b", { text: daysText(years[0]) }), element("bdi", { text: years[0].name }), element("span.quiet", { text: repeatText(years) }), isOwn ? null : source(place));
     const remove = button("remove-holiday", t("Remove"), () => this.#remove(years));
     remove.setAttribute("aria-label", `${t("Remove")}: ${holidayText(years)}`);
@@ -106,7 +76,7 @@ export class CalendarView {
   }
 
   #editHours() {
-    const [own] = this.#places;
+    const [own] = this.places;
     const examples = USUAL_HOURS.map(hoursText);
     const hours = input("open", hoursText(own.open ?? ""), { size: "36", ...VERBATIM });
     /** @param {string | null} open */
@@ -143,19 +113,15 @@ export class CalendarView {
     }
   }
 
-  /**
-   * A request replaces all holidays, so it starts from those that the node has now: somebody may have added one.
-   * @param {(holidays: string[]) => string[]} change
-   */
+  /** @param {(holidays: string[]) => string[]} change */
   async #change(change) {
-    const [own] = await requests.ownAndAround(this.#path);
-    if (!own) throw new Error(t("the place was renamed or is gone"));
+    const own = await this.fresh();
     await requests.setCalendar(own.id, { holidays: change(own.holidays ?? []) });
     await this.show();
   }
 
   async #upload() {
-    const [file, [own], { result }] = [this.#file.files?.[0], this.#places, this.#part];
+    const [file, [own], { result }] = [this.#file.files?.[0], this.places, this.#part];
     if (!file) return;
     // Without this, choosing the same file again after a correction fires no event.
     this.#file.value = "";
@@ -174,12 +140,4 @@ export class CalendarView {
       result.replaceChildren(element("p.notice", { text: `${t`${name} was not accepted. Nothing was changed.`} ${t`The reason: ${error.message}.`}` }));
     }
   }
-
-  changed() {}
-
-  tick() {
-    if (performance.now() >= this.#askAt) this.show();
-  }
-
-  dispose() {}
 }

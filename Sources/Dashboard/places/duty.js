@@ -5,87 +5,58 @@ import { reach } from "../live/reach.js";
 import { hasSomePlaces, may, signedInPerson } from "../live/session.js";
 import { placeAddress } from "../parts/address.js";
 import { renew } from "../parts/arrange.js";
-import { element, say } from "../parts/dom.js";
+import { element } from "../parts/dom.js";
 import { isolated } from "../parts/format.js";
 import { manualLink } from "../parts/manual.js";
 import { confirmed } from "../parts/notice.js";
 import { t } from "../words/language.js";
 import * as requests from "./requests.js";
+import { PlaceTab, panel } from "./tab.js";
 import { turnForm } from "./turn-form.js";
 import { TURN_OPENINGS, USUAL_WAIT, nextText, timeText, warningsOf } from "./turns.js";
-
-const ASK_EVERY_MILLISECONDS = 30000;
 
 /** @param {Turn} one @param {Turn} other both as the node has written them */
 const isSame = (one, other) => JSON.stringify(one) === JSON.stringify(other);
 
-export class DutyView {
-  element;
+export class DutyView extends PlaceTab {
   #site;
-  #path;
-  /** @type {PlantPlace[]} This place and those around it. Empty while it is unknown. */
-  #places = [];
   /** @type {string[]} Of the last change. */
   #warnings = [];
-  #round = 0;
-  #askAt = Infinity;
   #editors = { turn: new Editor(), swap: new Editor() };
   #part = {
-    said: element("p.quiet", { role: "status", text: t("asking…") }),
     now: element("div.on-duty"),
     warnings: element("div.duty-warnings", { role: "status" }),
     turns: element("ul.turns"),
     swaps: element("ul.swaps"),
   };
-  #panels;
   #stop = reach.onChange(() => {
     this.#warnings = [];
-    this.#show();
+    if (this.places.length > 0) this.draw();
   });
 
   /** @param {Site} site @param {string} path */
   constructor(site, path) {
+    super(path);
     this.#site = site;
-    this.#path = path;
     const part = this.#part;
-    /** @param {string} title @param {Child} act @param {Child[]} content */
-    const panel = (title, act, ...content) => element("section.panel", { "aria-label": title }, element("header.tools", {}, element("h2", { text: title }), may("operate") ? act : null), ...content);
     const phone = signedInPerson() ? element("a", { href: "#/phone", text: t("My phone") }) : null;
     const about = element("p.quiet", {}, `${t("A rota holds back only those whom it names. If nobody on duty can be reached, all of them are told.")} `, manualLink("use/duty.md#the-rota", t("Manual")));
     const addTurn = button("add-turn", t("Add a turn"), () => this.#edit({ who: [] }));
     const addSwap = button("add-swap", t("Add a swap"), () => this.#edit({ who: [], from: new Date(new Date(site.feed.now).setUTCSeconds(0, 0)).toISOString() }));
-    this.#panels = element(
-      "div.duty-panels",
-      { hidden: true },
-      panel(t("On duty now"), phone, part.now, part.warnings),
+    this.element.classList.add("duty");
+    this.panels.append(
+      panel(t("On duty now"), [phone], part.now, part.warnings),
       element(
         "div.side-by-side",
         {},
-        panel(t("Every week"), addTurn, this.#editors.turn.element, part.turns, about),
-        panel(t("Swaps"), addSwap, this.#editors.swap.element, part.swaps, element("p.quiet", { text: t("A swap counts before the weekly turns, such as for a holiday or an illness.") })),
+        panel(t("Every week"), [addTurn], this.#editors.turn.element, part.turns, about),
+        panel(t("Swaps"), [addSwap], this.#editors.swap.element, part.swaps, element("p.quiet", { text: t("A swap counts before the weekly turns, such as for a holiday or an illness.") })),
       ),
     );
-    this.element = element("div.calendar.duty", {}, part.said, this.#panels);
   }
 
-  async show() {
-    const round = ++this.#round;
-    this.#askAt = performance.now() + ASK_EVERY_MILLISECONDS;
-    try {
-      const places = await requests.ownAndAround(this.#path);
-      if (round !== this.#round) return;
-      this.#places = places;
-      say(this.#part.said, "");
-      this.#show();
-    } catch (error) {
-      say(this.#part.said, t`Not known: ${error.message}.`);
-    }
-  }
-
-  #show() {
-    const [part, places] = [this.#part, this.#places];
-    this.#panels.hidden = places.length === 0;
-    if (places.length === 0) return;
+  draw() {
+    const [part, places] = [this.#part, this.places];
     const { rota = [] } = places[0];
     const lines = places.filter((place) => place.rota).map((place) => this.#line(place));
     renew(part.now, lines.length > 0 ? lines : [element("p", { text: t("This place has no rota. Each phone hears by its own rules.") })]);
@@ -103,7 +74,7 @@ export class DutyView {
   #line(place) {
     const { on_duty: who = [], next_after: wait, path } = place;
     const first = who.length > 0 ? element("b", { dir: "auto", text: who[0] }) : element("span", { text: t("No turn covers this hour, so all who are on the rota are told.") });
-    const source = place === this.#places[0] ? null : element("a.quiet", { href: placeAddress(path, { tab: "duty" }), text: t`for all of ${isolated(path)}` });
+    const source = place === this.places[0] ? null : element("a.quiet", { href: placeAddress(path, { tab: "duty" }), text: t`for all of ${isolated(path)}` });
     return element("p.setting-facts", {}, first, element("span.quiet", { text: nextText(who, wait) }), source);
   }
 
@@ -114,7 +85,7 @@ export class DutyView {
 
   /** @param {Turn} turn */
   #item(turn) {
-    const { rota = [], next_after: wait } = this.#places[0];
+    const { rota = [], next_after: wait } = this.places[0];
     const time = timeText(turn, rota) + (this.#isOver(turn) ? ` · ${t("this time is over")}` : "");
     const facts = element("p.setting-facts", {}, element("span.setting-more", { text: time }), element("b", { dir: "auto", text: turn.who[0] }), element("span.quiet", { text: nextText(turn.who, wait) }));
     const change = button("change-turn", t("Change"), () => this.#edit(turn));
@@ -127,8 +98,8 @@ export class DutyView {
   async #edit(turn) {
     // A colleague may have added their phone a moment ago.
     await reach.now();
-    if (this.#places.length === 0) return;
-    const { rota = [], next_after: wait = USUAL_WAIT } = this.#places[0];
+    if (this.places.length === 0) return;
+    const { rota = [], next_after: wait = USUAL_WAIT } = this.places[0];
     const isNew = turn.who.length === 0;
     // Of two turns that overlap, the first counts, so a new one goes to the front.
     /** @param {Turn} typed @param {string} [after] */
@@ -143,14 +114,13 @@ export class DutyView {
   }
 
   /**
-   * A request replaces all turns, so it starts from those that the node has now. It leaves out the swaps that are over.
+   * Saves the rota without the swaps that are over.
    * @param {Turn | null} old the turn that changes
    * @param {(turns: Turn[]) => Turn[]} change
    * @param {string} [wait]
    */
   async #change(old, change, wait) {
-    const [own] = await requests.ownAndAround(this.#path);
-    if (!own) throw new Error(t("the place was renamed or is gone"));
+    const own = await this.fresh();
     const turns = own.rota ?? [];
     if (old && !turns.some((one) => isSame(one, old))) {
       await this.show();
@@ -159,12 +129,6 @@ export class DutyView {
     const { warnings = [] } = await requests.setRota(own.id, { rota: change(turns).filter((one) => !this.#isOver(one)), next_after: wait });
     this.#warnings = warnings;
     await this.show();
-  }
-
-  changed() {}
-
-  tick() {
-    if (performance.now() >= this.#askAt) this.show();
   }
 
   dispose() {

@@ -1,6 +1,6 @@
 // Holidays as the node writes them, such as `2027-12-24..2027-12-26 Christmas`, and as people read them.
 
-import { count, dayAndYearOf, isolated } from "../parts/format.js";
+import { calendarDay, count, isolated } from "../parts/format.js";
 import { t } from "../words/language.js";
 
 /** @param {string} text @returns {Holiday} */
@@ -25,7 +25,7 @@ export function yearly(holidays) {
 }
 
 /** @param {Holiday} holiday */
-export const daysText = ({ first, last }) => [...new Set([first, last])].map((day) => dayAndYearOf(Date.parse(`${day}T12:00`))).join(" – ");
+export const daysText = ({ first, last }) => [...new Set([first, last])].map(calendarDay).join(" – ");
 
 /** @param {Holiday[]} years of one holiday */
 export const repeatText = (years) => (years.length > 1 ? t`${count(years.length)} times, until ${years[years.length - 1].first.slice(0, 4)}` : "");

@@ -1,5 +1,6 @@
-// The page of a place: its state and equipment, its limits, its calendar and its duty, with a link to its log.
+// The page of a place: its state and equipment, its limits, calendar and duty, and what falls due, with a link to its log.
 
+import { DueList } from "../due/list.js";
 import { OverviewPage } from "../pages/overview.js";
 import { placeAddress } from "../parts/address.js";
 import { element } from "../parts/dom.js";
@@ -9,9 +10,9 @@ import { CalendarView } from "./calendar.js";
 import { DutyView } from "./duty.js";
 import { places } from "./requests.js";
 
-const TABS = { "": t("State"), limits: t("Limits"), calendar: t("Calendar"), duty: t("Duty") };
-/** @type {Record<string, typeof LimitsView | typeof CalendarView | typeof DutyView>} */
-const VIEWS = { limits: LimitsView, calendar: CalendarView, duty: DutyView };
+const TABS = { "": t("State"), limits: t("Limits"), calendar: t("Calendar"), duty: t("Duty"), due: t("Due") };
+/** @type {Record<string, typeof LimitsView | typeof CalendarView | typeof DutyView | typeof DueList>} */
+const VIEWS = { limits: LimitsView, calendar: CalendarView, duty: DutyView, due: DueList };
 
 export class PlacePage {
   title;

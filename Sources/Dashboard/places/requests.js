@@ -28,7 +28,7 @@ export async function ownAndAround(path) {
 /** @param {string} id @param {{rota: Turn[], next_after?: string}} body @returns {Promise<PlantPlace & {warnings?: string[]}>} */
 export const setRota = (id, body) => json(`/places/${id}`, { method: "PATCH", body });
 
-/** @param {string} id @param {{open?: string | null, holidays?: string[]}} body @returns {Promise<PlantPlace>} */
+/** @param {string} id @param {{open?: string | null, holidays?: string[], work?: import("./work.js").WeeklyWork[]}} body @returns {Promise<PlantPlace>} */
 export const setCalendar = (id, body) => json(`/places/${id}`, { method: "PATCH", body });
 
 /** @param {string} id @param {ArrayBuffer} calendar an `.ics` file @returns {Promise<PlantPlace & {skipped?: string[]}>} */

@@ -11,10 +11,10 @@ export const USUAL_WAIT = "15m";
 export const TURN_OPENINGS = new Map([["open", t("While open")], ["closed", t("While closed")]]);
 
 /** @param {string} hours */
-export const turnHoursText = (hours) => TURN_OPENINGS.get(hours) ?? hoursText(hours);
+const turnHoursText = (hours) => TURN_OPENINGS.get(hours) ?? hoursText(hours);
 
 /** @param {string} from @param {string} until */
-export const swapText = (from, until) => `${when(Date.parse(from))} – ${when(Date.parse(until))}`;
+const swapText = (from, until) => `${when(Date.parse(from))} – ${when(Date.parse(until))}`;
 
 /** @param {Turn} turn @param {Turn[]} rota */
 export function timeText({ hours, from, until }, rota) {

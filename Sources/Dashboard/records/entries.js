@@ -5,7 +5,7 @@ import { json, query, request } from "../live/api.js";
 import { journal } from "../live/journal.js";
 import { names } from "../live/names.js";
 import { may } from "../live/session.js";
-import { deviceAddress } from "../parts/address.js";
+import { deviceAddress, placeAddress } from "../parts/address.js";
 import { element } from "../parts/dom.js";
 import { counted, moment, when } from "../parts/format.js";
 import { tell } from "../parts/notice.js";
@@ -65,11 +65,15 @@ function headOf({ kind, device_id = "", type = "", at = "", from = "", to = "", 
   return t`${moment(Date.parse(from))}: ${counted(struck, "reading")} struck out, ${values}`;
 }
 
-/** @param {JournalEntry} entry @param {string} shown the device whose page this is */
+/** @param {JournalEntry & {recurring?: boolean}} entry @param {string} shown the device whose page this is */
 export function entryItem(entry, shown = "") {
   const { kind, device_id: id, type = "", place, by, written } = entry;
   const device = id && id !== shown ? element("a", { href: deviceAddress(id, { type }), dir: "auto", text: names.device(id) }) : null;
   const about = place ?? (id && type ? names.metric(id, type) : "");
+  if (entry.recurring) {
+    const calendar = element("a", { href: placeAddress(place ?? "", { tab: "calendar" }), text: t("Every week, by the calendar") });
+    return element("li.entry", { data: { kind } }, element("b", { text: headOf(entry) }), element("bdi", { text: about }), calendar, element("p.entry-text", {}, element("bdi", { text: textOf(entry) })));
+  }
   const undo = kind === "strike" ? t("Put back") : kind === "work" ? t("End now") : t("Take back");
   return element(
     "li.entry",

@@ -5,6 +5,7 @@ import { element } from "../parts/dom.js";
 import { t } from "../words/language.js";
 
 const TABS = {
+  limits: t("Limits"), due: t("Due"),
   anomalies: t("Past alarms"), log: t("Monthly log"), "hand-over": t("Hand-over"), changes: t("Changes"),
   compare: t("Compare"), use: t("Use"), wall: t("Wall"),
   cluster: t("State"), models: t("Models"),

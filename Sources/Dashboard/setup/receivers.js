@@ -2,12 +2,14 @@
 
 import { VERBATIM, button, field, input, mistake, select } from "../device/editor.js";
 import { reach } from "../live/reach.js";
-import { element, say } from "../parts/dom.js";
+import { settingAddress } from "../parts/address.js";
+import { element } from "../parts/dom.js";
 import { isolated } from "../parts/format.js";
 import { confirmed, tell } from "../parts/notice.js";
 import { t } from "../words/language.js";
 import { Panel, attempt, copyBox, item } from "./panel.js";
 import { people, putReceiver, removeReceiver, setFallback, testReceiver } from "./requests.js";
+import { RuleFields } from "./rule-fields.js";
 
 /** Whoever knows a topic can read its messages, so it must be hard to guess. */
 const newTopic = () => `starling-${[...crypto.getRandomValues(new Uint8Array(10))].map((byte) => byte.toString(16).padStart(2, "0")).join("")}`;
@@ -16,14 +18,13 @@ const newTopic = () => `starling-${[...crypto.getRandomValues(new Uint8Array(10)
 const KINDS = {
   phone: { words: t("Phone (the ntfy app)"), start: () => `ntfy+https://ntfy.sh/${newTopic()}`, hint: t("Messages pass through the server in this address. ntfy.sh is a public one.") },
   pushover: { words: "Pushover", start: () => "pushover:", hint: t("pushover:TOKEN@USER, with an application's API token and your user key.") },
-  call: { words: t("Voice call (Twilio)"), start: () => "call:", hint: t("call:ACCOUNT_SID:TOKEN@+TO?from=+FROM. With the rule “unseen for 15m”, it rings only if nobody has reacted.") },
+  call: { words: t("Voice call (Twilio)"), start: () => "call:", hint: t("call:ACCOUNT_SID:TOKEN@+TO?from=+FROM. The rule “Only if nobody has reacted” makes it the last step.") },
   telegram: { words: "Telegram", start: () => "telegram:", hint: t("telegram:TOKEN@CHAT, with the bot's token and the chat's id.") },
-  mail: { words: t("Mail"), start: () => "mailto:", hint: t("mailto:anna@example.org. The node needs a mail server in its setting “--smtp”.") },
+  mail: { words: t("Mail"), start: () => "mailto:", hint: t("mailto:anna@example.org. Starling needs a mail server for that.") },
   slack: { words: "Slack", start: () => "slack+https://", hint: t("slack+ and the address of an incoming webhook.") },
   teams: { words: "Teams", start: () => "teams+https://", hint: t("teams+ and the address of a workflow.") },
   other: { words: t("Other"), start: () => "", hint: t("https://… for a program, or discord+, sms+, alertmanager+, twilio: or pagerduty:") },
 };
-const RULES_HINT = t("Without rules, it hears of every alarm. Examples: only high, night: only high, only place Barn, repeat 30m, unseen for 15m, hand-over at 06:00, report at 07:00");
 
 /** @param {string} kind */
 function freeName(kind) {
@@ -55,6 +56,12 @@ async function personField(saved = "") {
 export class ReceiversSetup {
   #panel = new Panel({ name: "receivers", title: t("Receivers"), purpose: t("The phones, mailboxes and chats that are told of alarms."), manual: "use/receivers.md#on-the-page" }, button("add", t("Add a receiver"), () => this.add()));
   element = this.#panel.element;
+  #site;
+
+  /** @param {Site} site */
+  constructor(site) {
+    this.#site = site;
+  }
 
   show() {
     const { receivers, trouble } = reach;
@@ -92,11 +99,13 @@ export class ReceiversSetup {
   async add() {
     const person = await personField();
     const kind = select("kind", "phone", Object.entries(KINDS).map(([value, { words }]) => [value, words]));
-    const [name, address, rules] = [input("name", "", { size: "10", ...VERBATIM }), input("address", "", { size: "44", ...VERBATIM }), input("rules", "", { size: "22", ...VERBATIM })];
-    const hint = element("p.editor-hint");
+    const [name, address] = [input("name", "", { size: "10", ...VERBATIM }), input("address", "", { size: "44", ...VERBATIM })];
+    const rules = new RuleFields(this.#site, []);
+    const hint = element("p.editor-hint.address-hint");
     const fill = () => {
       [name.value, address.value] = [freeName(kind.value), KINDS[kind.value].start()];
-      say(hint, KINDS[kind.value].hint);
+      // The link opens beside the form, which would otherwise be lost.
+      hint.replaceChildren(`${KINDS[kind.value].hint} `, kind.value === "mail" ? element("a", { href: settingAddress("smtp"), target: "settings", text: t("Mail server") }) : "");
     };
     kind.addEventListener("change", fill);
     fill();
@@ -104,12 +113,12 @@ export class ReceiversSetup {
       const [own, text] = [name.value.trim(), address.value.trim()];
       if (!/^[A-Za-z][\w-]*$/.test(own)) throw mistake(name, t("a name is a letter and then letters, digits, - or _"));
       if (freeName(own) !== own) throw mistake(name, t("a receiver has this name already"));
-      await putReceiver(own, { address: text, rules: rules.value, person: person.read() });
+      await putReceiver(own, { address: text, rules: rules.read(), person: person.read() });
       this.#showTopic(text);
       await reach.now();
       tell(t`Added ${isolated(own)}. Send a test to be sure.`);
     };
-    this.#panel.editor.open({ title: t("New receiver"), word: t("Add"), save, fields: [field(t("Kind"), kind), field(t("Name"), name), field(t("Address"), address), field(t("Rules (optional)"), rules), hint, ...person.fields, element("p.editor-hint", { text: RULES_HINT })] });
+    this.#panel.editor.open({ title: t("New receiver"), word: t("Add"), save, fields: [field(t("Kind"), kind), field(t("Name"), name), field(t("Address"), address), ...person.fields, hint, rules.element] });
   }
 
   /** @param {string} address */
@@ -124,9 +133,9 @@ export class ReceiversSetup {
     const known = reach.receivers?.find((one) => one.name === name);
     const person = await personField(known?.person);
     const address = input("address", "", { size: "44", ...VERBATIM, placeholder: t("as it is") });
-    const rules = input("rules", known?.own_rules?.join(", ") ?? "", { size: "30", autocapitalize: "off" });
+    const rules = new RuleFields(this.#site, known?.own_rules ?? []);
     const save = async () => {
-      await putReceiver(name, { address: address.value.trim() || undefined, rules: rules.value, person: person.read() });
+      await putReceiver(name, { address: address.value.trim() || undefined, rules: rules.read(), person: person.read() });
       this.#showTopic(address.value.trim());
       await reach.now();
     };
@@ -135,7 +144,7 @@ export class ReceiversSetup {
       await removeReceiver(name);
       await reach.now();
     };
-    this.#panel.editor.open({ title: t`Receiver ${name}`, save, remove, fields: [field(t`Rules of ${name}`, rules), field(t("New address"), address), ...person.fields, element("p.editor-hint", { text: RULES_HINT })] });
+    this.#panel.editor.open({ title: t`Receiver ${name}`, save, remove, fields: [element("b.editor-title", { text: t`Receiver ${name}` }), field(t("New address"), address), ...person.fields, rules.element] });
   }
 
   /** @param {string} name */

@@ -1,6 +1,8 @@
 // The panel that shows the room on the disks and the last backup. It also reads the nodes' troubles.
 
 import * as api from "../live/api.js";
+import { may } from "../live/session.js";
+import { settingAddress } from "../parts/address.js";
 import { renew } from "../parts/arrange.js";
 import { element } from "../parts/dom.js";
 import { counted, isolated, number, when } from "../parts/format.js";
@@ -26,10 +28,10 @@ function forecast(seconds) {
 }
 
 /** @param {SystemView["nodes"]} nodes */
-function backupLine(nodes) {
+export function backupLine(nodes) {
   const times = nodes.map(({ last_backup }) => Date.parse(last_backup ?? "")).filter(Number.isFinite);
   if (times.length > 0) return t`The last backup was made ${when(Math.max(...times))}, and passed its check.`;
-  return nodes.some((node) => node.makes_backups) ? t("No backup has been made yet.") : t("Starling makes no backups. The setting --backup-dir turns on a daily one.");
+  return nodes.some((node) => node.makes_backups) ? t("No backup has been made yet.") : t("Starling makes no backups.");
 }
 
 /**
@@ -51,7 +53,8 @@ export class CarePanel {
       const view = await api.system();
       this.troubles = troublesOf(view);
       const disks = view.nodes.flatMap(({ name, disks }) => disks.map((disk) => t`Node ${isolated(name)} has ${room(disk.free_bytes)} of ${room(disk.size_bytes)} free for ${isolated(disk.folder)}. ${forecast(disk.full_in_seconds)}`));
-      renew(this.#lines, [...disks, backupLine(view.nodes)].map((text) => element("p", { text })));
+      const link = may("admin") && !view.nodes.some((node) => node.makes_backups) ? element("a", { href: settingAddress("backup_dir"), text: t("Turn on daily backups") }) : null;
+      renew(this.#lines, [...disks.map((text) => element("p", { text })), element("p", {}, `${backupLine(view.nodes)} `, link)]);
     } catch (error) {
       this.troubles = [];
       renew(this.#lines, [element("p.quiet", { text: t`Not known: ${error.message}.` })]);

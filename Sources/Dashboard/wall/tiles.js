@@ -1,6 +1,6 @@
 // Works out the tiles of the wall: one for each place, the worst first.
 
-import { PRIORITIES, byUrgency, devicesOf, isActive, isMissing, isSystem, isUnseen, subjectOf } from "../alarms/facts.js";
+import { PRIORITIES, byUrgency, devicesOf, isActive, isDue, isMissing, isService, isSystem, isUnseen, subjectOf } from "../alarms/facts.js";
 import { names } from "../live/names.js";
 import { counted } from "../parts/format.js";
 import { t } from "../words/language.js";
@@ -51,5 +51,6 @@ function stateOf(alarms, { devices, silent }) {
 function shortly(alarm) {
   const { device, unit } = subjectOf(alarm);
   if (isSystem(alarm)) return device;
+  if (isDue(alarm)) return `${device}: ${isService(alarm) ? t("Service") : t("Calibration")}`;
   return `${device}: ${isMissing(alarm) || alarm.what === "silence" ? t("silent") : names.value(alarm.device_id, alarm.type, alarm.value ?? NaN, unit)}`;
 }

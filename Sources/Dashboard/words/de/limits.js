@@ -93,9 +93,9 @@ export const limits = {
   "{} selected": "{} ausgewählt",
   ", {} of them not shown": ", davon {} nicht angezeigt",
   "select at least one device": "wählen Sie mindestens ein Gerät aus",
-  "type a kind or a place": "geben Sie eine Art oder einen Ort ein",
   "Saved for {}. You can undo that under “Changes”.": "Für {} gespeichert. Unter „Änderungen“ können Sie das rückgängig machen.",
   "With high priority, the alarm is repeated every 30 minutes until somebody has seen it.": "Bei hoher Priorität wird der Alarm alle 30 Minuten wiederholt, bis ihn jemand gesehen hat.",
   "With {} priority, the alarm is not repeated. Choose high if it must not be missed.": "Bei Priorität „{}“ wird der Alarm nicht wiederholt. Wählen Sie „hoch“, wenn er nicht übersehen werden darf.",
   "A rule such as “{}” changes that for its receivers.": "Eine Regel wie „{}“ ändert das für ihre Empfänger.",
+  "type a kind, a place or a date": "geben Sie eine Art, einen Ort oder ein Datum ein",
 };

@@ -49,4 +49,11 @@ export const places = {
   "This device has no place, so the limit applies to it at all hours.": "Dieses Gerät hat keinen Ort, daher gilt der Grenzwert dafür jederzeit.",
   "{} has no opening hours yet, so the limit applies day and night.": "{} hat noch keine Öffnungszeiten, daher gilt der Grenzwert Tag und Nacht.",
   "{} is open {}, except on holidays.": "{} ist {} geöffnet, außer an freien Tagen.",
+  "Recurring work": "Wiederkehrende Arbeiten",
+  "Add recurring work": "Arbeit hinzufügen",
+  "Cleaning": "Reinigung",
+  "Every week, by the calendar": "Jede Woche, laut Kalender",
+  "For cleaning and other work that comes every week. Alarms in these hours are listed, but not sent. What is still wrong afterwards is sent then. Holidays are left out.": "Für Reinigung und andere Arbeiten, die jede Woche anfallen. Alarme in diesen Zeiten werden aufgelistet, aber nicht gesendet. Was danach noch gestört ist, wird dann gesendet. Freie Tage sind ausgenommen.",
+  "At most 12 hours at a stretch, and 42 hours a week in all. It also covers the places in this one.": "Höchstens 12 Stunden am Stück und 42 Stunden je Woche. Das gilt auch für die Orte darin.",
+  "somebody has changed this work meanwhile": "jemand hat diese Arbeit inzwischen geändert",
 };

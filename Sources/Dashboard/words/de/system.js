@@ -32,7 +32,6 @@ export const system = {
   "about {}": "etwa {}",
   "The last backup was made {}, and passed its check.": "Die letzte Sicherung entstand {} und hat ihre Prüfung bestanden.",
   "No backup has been made yet.": "Es gibt noch keine Sicherung.",
-  "Starling makes no backups. The setting --backup-dir turns on a daily one.": "Starling erstellt keine Sicherungen. Die Einstellung --backup-dir schaltet eine tägliche ein.",
   "Disks and backups": "Datenträger und Sicherungen",
   "Node {} has {} of {} free for {}. {}": "Knoten {} hat {} von {} frei für {}. {}",
   "Stop waiting for stopped nodes …": "Nicht länger auf gestoppte Knoten warten …",
