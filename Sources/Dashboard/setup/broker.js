@@ -12,7 +12,7 @@ import * as requests from "./requests.js";
 const ADDRESS_HINT = t("A host, such as 192.168.1.5 or broker:1883, is not encrypted. For TLS, write mqtts://broker:8883.");
 const TOPICS_HINT = t("“presets” reads Tasmota, Shelly, Zigbee2MQTT, ESPHome, Home Assistant and LoRaWAN. Add your own topics after a comma: plant/{device}/{type}");
 const REBIRTH_HINT = t("A rebirth makes an edge node send all its names and values again, so that Starling catches up after a gap. It is the only command that Starling sends.");
-/** The entry among the topics that allows rebirths. */
+/** The entry among the topics that allows rebirths. It includes the preset `sparkplug`. */
 const REBIRTH = "sparkplug-rebirth";
 const SHADOWED = t("The node's settings set this broker, so the one that was set up here is not read.");
 
@@ -76,7 +76,7 @@ export class BrokerSetup {
     const address = input("address", known?.address ?? "", { size: "24", required: "", ...VERBATIM });
     const user = input("user", known?.user ?? "", { size: "12", ...VERBATIM });
     const password = input("password", "", { type: "password", size: "12", autocomplete: "new-password", placeholder: known?.user ? t("as it is") : "" });
-    const topics = input("topics", known?.topics.filter((topic) => topic !== REBIRTH).join(", ") ?? "presets", { size: "30", ...VERBATIM });
+    const topics = input("topics", known ? known.topics.filter((topic) => topic !== REBIRTH).join(", ") || "sparkplug" : "presets", { size: "30", ...VERBATIM });
     const rebirth = checkbox("rebirth", t("Let Starling ask Sparkplug edge nodes for a rebirth"), known?.topics.includes(REBIRTH));
     const save = async () => {
       const isSame = Boolean(known?.address) && [address, user, password].every(({ value, defaultValue }) => value === defaultValue);
@@ -84,9 +84,7 @@ export class BrokerSetup {
       if (!isSame && known?.user && user.value.trim() && !password.value && !(await confirmed(t("Log in without a password?"), t("A new address or user needs the password again."), t("Without one")))) return false;
       if (address.value.split("?")[0].includes("@") && (user.value || password.value)) throw mistake(address, t("the address has a user already: take it out, or empty the other fields"));
       const entries = topics.value.split(",").map((topic) => topic.trim()).filter(Boolean);
-      // An empty field means “presets”, unless the broker was set up for Sparkplug alone.
-      const kept = entries.length > 0 || known?.topics.join() === REBIRTH ? entries : ["presets"];
-      const all = find(rebirth, "input").checked ? [...new Set([...kept, REBIRTH])] : entries;
+      const all = find(rebirth, "input").checked ? [...new Set([...(entries.length > 0 ? entries : ["presets"]), REBIRTH])] : entries;
       await requests.putBroker({ address: isSame ? undefined : addressOf(address.value, user.value.trim(), password.value), topics: all.join(",") });
       await this.load();
       this.#test();

@@ -10,7 +10,7 @@ const NEW_RULE = "only high";
 
 export class RuleFields {
   #list = element("ul");
-  #adder = button("add-rule", t("Add a rule"), () => this.#add());
+  #adder = button("add-rule", t("New rule"), () => this.#add());
   #hint = element("span.quiet");
   /** @type {HTMLTextAreaElement} */
   #text = element("textarea.input", { name: "rules", rows: "4", dir: "auto", ...VERBATIM, on: { input: () => this.#show(typedRules(this.#text.value, this.#known)) } });

@@ -2,7 +2,7 @@
 
 import { hoursText } from "../device/clause-words.js";
 import { VERBATIM, button, checks, field, input, mistake, select } from "../device/editor.js";
-import { element, find } from "../parts/dom.js";
+import { element, find, say } from "../parts/dom.js";
 import { t } from "../words/language.js";
 import { valueFields } from "./rule-values.js";
 import { BULLETINS, DAYS, ruleOf, writtenRule } from "./rules.js";
@@ -11,7 +11,7 @@ import { BULLETINS, DAYS, ruleOf, writtenRule } from "./rules.js";
 const CHOICES = [
   [t("Which alarms"), { priority: t("Only these priorities"), place: t("Only these places"), type: t("Only these metrics"), device: t("Only these devices"), nothing: t("No alarms at all") }],
   [t("Reminders and escalation"), { repeat: t("Remind until seen"), unseen: t("Only if nobody has reacted") }],
-  [t("Bulletins"), { "hand-over": t("Send the hand-over"), report: t("Send the log, monthly or on chosen days"), "daily-report": t("Send the log of yesterday"), digest: t("Send the digest"), "no-digest": t("Send no digest") }],
+  [t("Bulletins"), { "hand-over": t("Send the hand-over"), report: t("Send the log"), "daily-report": t("Send the log of yesterday"), digest: t("Send the digest"), "no-digest": t("Send no digest") }],
 ];
 const WHENS = [["", t("Always")], ["night", t`At night, ${hoursText("night")}`], ["day", t`By day, ${hoursText("day")}`], ["chosen", t("On these days…")]];
 
@@ -39,7 +39,9 @@ export class RuleRow {
     const rule = ruleOf(text);
     if (rule) this.#build(rule);
     else this.element.append(field(t("Typed rule"), (this.#typed = input("rule-text", text, VERBATIM))));
-    this.element.append(button("remove-rule", t("Remove the rule"), () => listener.removed(this)));
+    const remove = button("remove-rule", "×", () => listener.removed(this));
+    for (const name of ["title", "aria-label"]) remove.setAttribute(name, t("Remove the rule"));
+    this.element.append(remove);
     this.element.addEventListener("input", (event) => {
       if (event.target === this.#what) this.#showValues();
       this.#showWhen();
@@ -69,6 +71,7 @@ export class RuleRow {
   /** A bulletin has its own time, so only days can narrow it. */
   #showWhen() {
     const isBulletin = BULLETINS.includes(this.#what.value);
+    say(this.#when.options[0], !isBulletin ? t("Always") : this.#what.value === "report" ? t("Every month") : t("Every day"));
     for (const option of this.#when.options) option.disabled = isBulletin && ["night", "day"].includes(option.value);
     if (this.#when.selectedOptions[0].disabled) this.#when.value = "";
     for (const one of this.#timeFields) one.hidden = isBulletin;

@@ -1,7 +1,7 @@
 // German for the form of a receiver's rules.
 
 export const rules = {
-  "Add a rule": "Regel hinzufügen",
+  "New rule": "Neue Regel",
   "Remove the rule": "Regel entfernen",
   "Rule": "Regel",
   "Typed rule": "Getippte Regel",
@@ -20,7 +20,7 @@ export const rules = {
   "Only if nobody has reacted": "Nur wenn niemand reagiert",
   "Bulletins": "Berichte",
   "Send the hand-over": "Übergabe senden",
-  "Send the log, monthly or on chosen days": "Protokoll senden, monatlich oder an gewählten Tagen",
+  "Send the log": "Protokoll senden",
   "Send the log of yesterday": "Protokoll von gestern senden",
   "Send the digest": "Tägliche Übersicht senden",
   "Send no digest": "Keine tägliche Übersicht senden",
@@ -31,6 +31,8 @@ export const rules = {
   "After": "Wartezeit",
   "never": "nie",
   "Always": "Immer",
+  "Every day": "Jeden Tag",
+  "Every month": "Jeden Monat",
   "At night, {}": "Nachts, {}",
   "By day, {}": "Tagsüber, {}",
   "On these days…": "An diesen Tagen …",
