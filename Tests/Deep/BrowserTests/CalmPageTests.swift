@@ -32,7 +32,7 @@ extension Serial {
                     try await shift.click(button)
                 }
                 try await shift.see(exactly: ["‹", "›", "+", "−"], in: ".steps button")
-                #expect(try await shift.browser.texts(of: acts).count == 15)
+                #expect(try await shift.browser.texts(of: acts).count == 17)
                 try await Walk(shift.browser).look("device-with-more")
                 for page in ["anomalies", "log", "cluster", "models"] {
                     try await shift.browser.open(shift.url + "#/" + page)

@@ -26,6 +26,7 @@ extension Serial {
                 try await sitesAndWhoWasTold(shift)
                 try await search(shift)
                 try await aShopAndItsLimits(shift)
+                try await calibrations(shift)
                 try await oldAddresses(shift)
                 try await aManager(shift)
             }
@@ -126,6 +127,41 @@ extension Serial {
                 try await shift.choose("Shop 4", in: ".page-head select")
                 try await shift.see(exactly: ["t of all “chiller” devices", "t of all s4-*"], in: ".limit-list b")
             }
+        }
+
+        private func calibrations(_ shift: Shift) async throws {
+            try await shift.job("the calibration of a shop's sensors", clicks: 8) {
+                try await shift.click(".site a", saying: "Shop 4")
+                try await shift.see(exactly: ["Shop 4"], in: "h1")
+                try await shift.click("button", saying: "Select")
+                try await shift.click("button", saying: "Select all 15 shown")
+                try await shift.click(".editor summary", saying: "Calibration")
+                try await shift.choose("2020-03-05", in: "[name=calibration_due]")
+                try await shift.click(".editor button", saying: "Save")
+                try await shift.see("Saved for 15 devices", in: "#notices")
+                try await shift.see("was due on 2020-03-05, like that of 14 other sensors", in: ".alarm")
+                try await shift.see(exactly: ["Seen"], in: ".alarm-actions .button")
+                #expect(try await shift.browser.texts(of: ".alarm-present").joined() == "")
+                try await shift.click(".tabs a", saying: "Due")
+                try await shift.see("Calibration: due on 5 Mar 2020", in: "[data-of=s4-u1]")
+                try await shift.see(exactly: Array(repeating: "overdue", count: 15), in: ".due .priority")
+            }
+            try await shift.job("one sensor was calibrated", clicks: 6) {
+                try await shift.click(".nav a", saying: "Limits")
+                try await shift.click(".tabs a", saying: "Due")
+                try await shift.click("[data-of=s4-u1] button", saying: "New dates")
+                try await shift.choose("2021-01-04", in: "[name=calibrated]")
+                try await shift.choose("2090-01-04", in: "[name=calibration_due]")
+                try await Walk(shift.browser).look("due")
+                try await shift.click(".editor button", saying: "Save")
+                try await shift.see("last calibrated 4 Jan 2021", in: "[data-of=s4-u1]:last-child")
+            }
+            try await shift.browser.open(shift.url + "#/device/s4-u1")
+            try await shift.see("Calibration: due on 4 Jan 2090", in: ".device-page .due")
+            try await shift.click("[data-act=more-device]")
+            try await shift.click(".device-acts button", saying: "Calibration")
+            try await shift.click(".editor button", saying: "Remove")
+            try await shift.see(exactly: [], in: ".due")
         }
 
         private func oldAddresses(_ shift: Shift) async throws {

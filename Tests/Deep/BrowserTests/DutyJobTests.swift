@@ -91,8 +91,9 @@ extension Serial {
                     try await shift.click(".nav a", saying: "History")
                     try await shift.click(".tabs a", saying: "Changes")
                     for words in [
-                        "North: a rota was set up, with Ben, Carl.", "North: the turn “While open” was added.",
-                        "North: the next on duty is now told after 1 hour.", "2900, 08:00 was removed.",
+                        "North: the turn “All hours” was added, with Ben, Carl.",
+                        "North: the turn “While open” with Ben, Carl was removed.",
+                        "North: the next on duty is now told after 1 hour.", "2900, 08:00 with Carl was removed.",
                         "Receiver phone-ben of Ben was added.", "Receiver office · Belongs to: set to “Jo”.",
                     ] { try await shift.see(words) }
                 }

@@ -36,6 +36,7 @@ extension Serial {
                 #expect(try plant.node.get("/places").text.contains(#""open":"mon-fri 07:00-18:00""#))
                 try await sort(shift)
                 try await changeHolidays(shift, plant, folder)
+                try await cleanEveryWeek(shift, plant)
                 try await aFloorHasTheCalendarOfItsOffice(shift)
             }
         }
@@ -129,13 +130,31 @@ extension Serial {
             }
         }
 
+        private func cleanEveryWeek(_ shift: Shift, _ plant: Plant) async throws {
+            try await shift.job("cleaning every week", clicks: 3) {
+                try await shift.choose("Office", in: "#place")
+                try await shift.click(".tabs a", saying: "Calendar")
+                try await shift.click("button", saying: "Add recurring work")
+                try await shift.submit(["work-note": "Cleaning", "work-hours": "Tue 06:00-20:00"])
+                try await shift.see("12 hours", in: ".editor-error")
+                try await shift.submit(["work-hours": "Tue 06:00-08:00"])
+                try await shift.see(exactly: ["Tue 06:00–08:00 Cleaning"], in: ".weekly-work p")
+            }
+            try await shift.click(".weekly-work button", saying: "Change")
+            try await Walk(shift.browser).look("recurring-work", at: ".editor:not([hidden])")
+            try await shift.submit(["work-hours": "Mon-Fri 06:00-08:00"])
+            try await shift.see(exactly: ["Mon–Fri 06:00–08:00 Cleaning"], in: ".weekly-work p")
+            #expect(try plant.node.get("/work").text.contains(#""recurring":true"#))
+        }
+
         private func aFloorHasTheCalendarOfItsOffice(_ shift: Shift) async throws {
             try await shift.job("the calendar of a floor") {
                 try await shift.click(".site a", saying: "Floor 2")
                 try await shift.click(".tabs a", saying: "Calendar")
                 try await shift.see("Mon–Fri 07:00–18:00 as in Office", in: ".opening-hours")
                 try await shift.see("Summer break as in Office", in: ".holidays li")
-                #expect(try await shift.browser.texts(of: ".holidays button") == [])
+                try await shift.see("Cleaning as in Office", in: ".weekly-work li")
+                #expect(try await shift.browser.texts(of: ":is(.holidays, .weekly-work) button") == [])
             }
             try await shift.choose("de", in: "#language")
             try await Walk(shift.browser).see("Mo–Fr 07:00–18:00 wie in Office", in: ".opening-hours")

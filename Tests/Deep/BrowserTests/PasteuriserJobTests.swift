@@ -34,6 +34,35 @@ extension Serial {
             }
         }
 
+        @Test func aServiceFallsDueByRunningHours() async throws {
+            try await Shift.run { shift, plant in
+                try report(-200..<(-70), "running", "milk", heat: 74, flow: 50, to: plant)
+                try report(-70..<0, "stopped", "none", heat: 20, flow: 0, to: plant)
+                let before = Date(timeIntervalSince1970: Double(plant.origin - 4 * Plant.hour)).ISO8601Format()
+                try await shift.job("a service every two running hours", clicks: 6) {
+                    try await shift.click("[data-device=past] a")
+                    try await shift.see("stopped", in: "[data-type=mode] .now-value")
+                    try await shift.click("[data-type=mode] [data-act=more-metric]")
+                    try await shift.click("[data-type=mode] button", saying: "Service")
+                    try await shift.submit(["every_hours": "2"])
+                    try await shift.see("say what mode shows while the equipment runs", in: ".editor-error")
+                    try await shift.click("[name=while-is][value=running]")
+                    try await shift.choose(String(before.prefix(16)), in: "[name=serviced]")
+                    try await Walk(shift.browser).look("service", at: "[data-type=mode]")
+                    try await shift.click(".editor button", saying: "Save")
+                    try await shift.see("Service: 2 of 2 running hours", in: ".due")
+                    try await shift.see("has run 2 hours, and its service was due at 2", in: ".alarm")
+                    #expect(try await shift.browser.texts(of: "[data-type=mode] .metric-head .priority") == [])
+                }
+                try await Walk(shift.browser).look("service-due")
+                try await shift.choose("de", in: "#language")
+                try await Walk(shift.browser).see("ist 2 Stunden gelaufen, und die Wartung war bei 2 fällig")
+                try await shift.click(".due button", saying: "Jetzt gewartet")
+                try await shift.see("Wartung: 0 von 2 Betriebsstunden", in: ".due")
+                try await shift.see(exactly: [], in: ".alarm[data-open=true]")
+            }
+        }
+
         private func report(
             _ minutes: Range<Int>, _ mode: String, _ product: String, heat: Int, flow: Int, to plant: Plant
         ) throws {
