@@ -21,7 +21,7 @@ struct DashboardWordsTests {
 
     @Test func theComparisonCoversEveryKind() {
         let kinds = (Self.texts.map(\.reason) + Self.otherTexts).map { Finding(parsing: $0).kind }
-        #expect(Set(kinds) == Set(Finding.Kind.allCases))
+        #expect(Set(kinds + Self.dueFindings.map(\.kind)) == Set(Finding.Kind.allCases))
     }
 
     private static let (flow, level) = (Metric(unchecked: "flow"), Metric(unchecked: "level"))
@@ -53,9 +53,11 @@ struct DashboardWordsTests {
     ]
 
     /// The finding of a reason, as the API gives it but without its words.
-    private static func found(_ reason: String) -> String {
+    private static func found(_ reason: String) -> String { written(Finding(parsing: reason)) }
+
+    private static func written(_ finding: Finding) -> String {
         var json = JSONWriter()
-        json.write(Finding(parsing: reason), text: nil)
+        json.write(finding, text: nil)
         return String(decoding: json.bytes, as: UTF8.self)
     }
 
@@ -105,6 +107,14 @@ struct DashboardWordsTests {
         "temp 2 σ above its usual level", "1500 times as restless as usual", "words of a newer node", "3 σ abo",
     ]
 
+    /// No reading is stored with these, so they are never parsed from a reason.
+    private static let dueFindings: [Finding] = [
+        .calibration(dueOn: "2027-11-20", isOverdue: false, others: 0),
+        .calibration(dueOn: "2027-11-20", isOverdue: true, others: 1),
+        .calibration(dueOn: "2027-11-20", isOverdue: true, others: 1_200), .service(after: 460.5, of: 500),
+        .service(after: 2_010, of: 2_000),
+    ]
+
     /// Compares the page's words with those that the node puts into messages.
     private static var asInMessages: String {
         let subjects: [(type: String, value: Double?, unit: String?, now: ClosedRange<Double>?)] = [
@@ -115,15 +125,16 @@ struct DashboardWordsTests {
             let usual = text + "; usually 3.5 to 6 or 30 to 30"
             return [text, usual, "rise per hour: \(usual); its readings are deleted"]
         }
-        let rows = reasons.map { ($0, AlarmSign.level) } + AlarmSign.allCases.map { ("", $0) }
+        let findings = reasons.map { Finding(parsing: $0) } + dueFindings
+        let rows = findings.map { ($0, AlarmSign.level) } + AlarmSign.allCases.map { (Finding(parsing: ""), $0) }
         return subjects.map { type, value, unit, now in
             let range = now.map { "{ low: \($0.lowerBound), high: \($0.upperBound) }" } ?? "undefined"
             let more = "type: '\(type)', value: \(value?.description ?? "null"), unit: '\(unit ?? "")'"
-            return rows.map { reason, what in
+            return rows.map { finding, what in
                 let subject = Finding.Subject(
                     metric: Metric(unchecked: type), value: value, unit: unit, what: what, usualNow: now)
-                let words = Browser.quoted(Finding(parsing: reason).text(about: subject))
-                return "same(said(\(found(reason)), { \(more), usual_now: \(range), what: '\(what)' }), \(words));\n"
+                let words = Browser.quoted(finding.text(about: subject))
+                return "same(said(\(written(finding)), { \(more), usual_now: \(range), what: '\(what)' }), \(words));\n"
             }.joined()
         }.joined()
     }
