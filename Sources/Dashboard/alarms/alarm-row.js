@@ -11,7 +11,7 @@ import { tell } from "../parts/notice.js";
 import { t } from "../words/language.js";
 import { act, newest } from "./acts.js";
 import { DeliveryLine } from "./delivery.js";
-import { alsoOf, endingOf, isActive, isGroup, isLimitLater, isOnMetric, isSystem, isUnseen, linkOf, sinceOf, subjectOf } from "./facts.js";
+import { alsoOf, endingOf, isActive, isDue, isGroup, isLimitLater, isOnMetric, isSystem, isUnseen, linkOf, sinceOf, subjectOf } from "./facts.js";
 import { NAMELESS } from "./person.js";
 import { askRepair } from "./repair-dialog.js";
 
@@ -37,7 +37,7 @@ function actionsFor(alarm) {
   const canBeNormal = isOn && isOnMetric(alarm) && !["limit", "forecast", "peers", "silence"].includes(alarm.what);
   return [
     alarm.accepted ? "" : alarm.acknowledged ? "unacknowledge" : "acknowledge",
-    alarm.shelved_until ? "unshelve" : (isOn || alarm.state === "unseen") && !["forecast", "due"].includes(alarm.what) ? "shelve" : "",
+    isDue(alarm) ? "" : alarm.shelved_until ? "unshelve" : (isOn || alarm.state === "unseen") && alarm.what !== "forecast" ? "shelve" : "",
     alarm.accepted ? "reopen" : canBeNormal ? "accept" : "",
   ];
 }
@@ -156,7 +156,7 @@ export class AlarmRow {
     say(part.present, [this.#context.present(alarm), earlier, alarm.times > 1 && t`came back ${counted(alarm.times - 1, "time")}`, alsoOf(alarm)].filter(Boolean).join(", "));
     const advice = isOver ? "" : adviceFor(alarm);
     if (!isStill) say(part.advice, advice && t`What to do: ${isolated(advice)}`);
-    part.related.hidden = isSystem(alarm) || ["forecast", "due"].includes(alarm.what);
+    part.related.hidden = isSystem(alarm) || isDue(alarm) || alarm.what === "forecast";
     part.note.hidden = !may("operate");
     part.device.href = linkOf(alarm);
     part.limit.href = `${linkOf(alarm)}&edit=limit`;

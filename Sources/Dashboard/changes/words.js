@@ -4,17 +4,20 @@ import { hoursText } from "../device/clause-words.js";
 import { heldFor, limitRule, scopeText } from "../device/limits.js";
 import { limitsOf } from "../device/requests.js";
 import { names } from "../live/names.js";
-import { count, exact, isolated, when } from "../parts/format.js";
+import { calendarDay, count, exact, isolated, when } from "../parts/format.js";
 import { holidayOf, holidayText, yearly } from "../places/holidays.js";
-import { t } from "../words/language.js";
+import { SETTING_TITLES } from "../setup/setting-titles.js";
+import { LANGUAGES, t } from "../words/language.js";
 import { fittingText, heirIn } from "./fittings.js";
 import { rotaText } from "./rota.js";
+import { serviceText, workTexts } from "./upkeep.js";
 
 const ALL_HOURS = "00:00-24:00";
 /** @type {Record<string, string>} */
 const FIELDS = {
   name: t("Name"), place: t("Place"), kind: t("Kind"), unit: t("Unit"), role: t("Role"), "role rule": t("Role"), valid: t("Valid range"), formula: t("Derived metric"),
   "holds for": t("A value holds"), measures: t("It measures"), rule: t("Rules"), device: t("Devices"), topic: t("Topics"), person: t("Belongs to"),
+  calibrated: t("Last calibrated"), "calibration due": t("Next calibration due"), service: t("Service"), serviced: t("Last service"),
 };
 /** @type {Record<string, string>} */
 const KINDS = { person: t("Person"), key: t("Key"), receiver: t("Receiver"), broker: t("Broker"), link: "Modbus" };
@@ -33,6 +36,9 @@ function valueText(field, text) {
   if (!text) return "";
   if (field.startsWith("role")) return t(text);
   if (field === "valid") return text.split(" to ").map((end) => (end.endsWith("inf") ? "…" : exact(Number(end)))).join(t(" to "));
+  if (field.startsWith("calibrat")) return calendarDay(text);
+  if (field === "service") return serviceText(text);
+  if (field === "serviced") return when(Date.parse(text));
   if (field !== "formula") return text;
   const [operation, scale, offset, ...terms] = text.split("\t");
   const operands = terms.map((stored) => stored.split("\n")).map(([first, type]) => (type ? t`${isolated(names.metric(first, type))} of ${isolated(names.distinct(first))}` : first));
@@ -92,11 +98,19 @@ function calendarText({ old, new: now }) {
     was === is ? "" : difference(`${place} · ${t("Opening hours")}`, was, is),
     ...without(now?.holiday, old?.holiday).map((days) => t`${place}: the holiday ${days} was added.`),
     ...without(old?.holiday, now?.holiday).map((days) => t`${place}: the holiday ${days} was removed.`),
+    ...workTexts(place, old, now),
   ].filter(Boolean).join("\n") || t`${`${place} · ${t("Calendar")}`} was changed.`;
 }
 
+/** @param {PlantEdit<{text?: string[]}>} edit a secret has no text */
+function nodeSettingText({ subject, old, new: now }) {
+  const title = SETTING_TITLES[subject] ?? subject;
+  const [was, is] = [old, now].map((one) => one?.text?.[0]).map((text = "") => (subject === "language" && LANGUAGES[text]) || text);
+  return difference(title, was, is) || (!now ? t`${title} was removed.` : old ? t`${title} was changed.` : t`${title} was added.`);
+}
+
 /** @type {Record<string, (edit: PlantEdit<any>) => string>} */
-const WORDERS = { name: nameText, limit: limitText, fitting: fittingText, calendar: calendarText, rota: rotaText };
+const WORDERS = { name: nameText, limit: limitText, fitting: fittingText, calendar: calendarText, rota: rotaText, setting: nodeSettingText };
 
 /** @param {PlantEdits} change @param {number} linesMax */
 export function changeText({ moved, edits, edits_total: total }, linesMax) {

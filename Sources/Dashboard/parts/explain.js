@@ -155,9 +155,9 @@ function split({ value = NaN, expected = NaN, peers: others = 0, apart = 0 }, me
 /** @param {Finding & {date?: string, overdue?: boolean}} finding */
 function due({ text, date, overdue, peers: others = 0, value = NaN, bound = NaN }) {
   if (language === "en" && text) return text;
-  if (!date) return (overdue ?? value >= bound) ? t`has run ${number(value)} hours, and its service was due at ${number(bound)}` : t`has run ${number(value)} of the ${number(bound)} hours until its service`;
+  if (!date) return overdue ? t`has run ${count(value)} hours, and its service was due at ${number(bound)}` : t`has run ${count(value)} of the ${number(bound)} hours until its service`;
   const day = language === "en" ? date : calendarDay(date);
-  const like = others === 0 ? "" : others === 1 ? t(", like that of 1 other sensor") : t`, like that of ${number(others)} other sensors`;
+  const like = others === 0 ? "" : others === 1 ? t(", like that of 1 other sensor") : t`, like that of ${count(others)} other sensors`;
   return (overdue ? t`its calibration was due on ${day}` : t`its calibration is due on ${day}`) + like;
 }
 

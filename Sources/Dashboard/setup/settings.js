@@ -8,6 +8,7 @@ import { backupLine } from "../system/care.js";
 import { LANGUAGES, t } from "../words/language.js";
 import { mailFields } from "./mail-fields.js";
 import { Panel, item } from "./panel.js";
+import { SETTING_TITLES } from "./setting-titles.js";
 
 /** @typedef {{value: string | null, fixed: boolean, trouble?: string}} Setting */
 /** @typedef {(known: string | null) => {fields: Child[], read(): string | Promise<string | undefined>}} Fields */
@@ -18,34 +19,29 @@ const single = (label, control) => ({ fields: [field(label, control)], read: () 
 const address = (value, placeholder = "") => input("address", value, { required: "", placeholder, ...VERBATIM });
 const isOnLoopback = () => /^(localhost|127\.[\d.]+|\[::1\])$/.test(location.hostname);
 
-/** @type {Record<string, {title: string, unset: string, hint: string, fields: Fields}>} By their names in the API. */
+/** @type {Record<string, {unset: string, hint: string, fields: Fields}>} By their names in the API. */
 const SETTINGS = {
   language: {
-    title: t("Language of messages"),
     unset: LANGUAGES.en,
     hint: t("For alarms and logs that are sent. Each reader chooses the page's language at its foot."),
     fields: (known) => single(t("Language"), select("language", known ?? "en", Object.entries(LANGUAGES))),
   },
   public_url: {
-    title: t("Address for links"),
     unset: t("Messages have no link to this page."),
     hint: isOnLoopback() ? t("The address at which phones reach this page. The one at which it is open now works only on the node's own machine.") : t("The address at which phones reach this page. Links in messages begin with it."),
     fields: (known) => single(t("Address"), address(known ?? location.origin)),
   },
   smtp: {
-    title: t("Mail server"),
     unset: t("No mail can be sent."),
     hint: t("Your mail provider names these. Login and sender are not shown again. To try them, send a test to a receiver of the kind “Mail”."),
     fields: mailFields,
   },
   heartbeat: {
-    title: t("Heartbeat"),
     unset: t("Nobody outside notices if Starling stops."),
     hint: t("Starling keeps calling this address while all is well. A service such as Healthchecks or Uptime Kuma tells you when the calls stop. The address is not shown again."),
     fields: () => single(t("Address"), address("", "https://hc-ping.com/…")),
   },
   backup_dir: {
-    title: t("Daily backups"),
     unset: t("Starling makes no backups."),
     hint: t("A folder on the node's machine, best on another disk. Starling keeps the last seven backups."),
     fields: (known) => single(t("Folder"), address(known ?? "/var/backups/starling")),
@@ -96,27 +92,30 @@ export class SettingsSetup {
 
   /** @param {string} name @param {Setting} setting @param {string} more */
   #item(name, { value, fixed, trouble }, more) {
-    const { title, unset } = SETTINGS[name];
+    const [title, { unset }] = [SETTING_TITLES[name], SETTINGS[name]];
     const facts = [
       element(value ? "bdi" : "span.quiet", { text: value ? (name === "language" && LANGUAGES[value]) || value : unset }),
       fixed ? element("span.quiet", { text: t("set by the node's settings") }) : null,
       trouble ? element("span.setting-more.setting-doubt", { dir: "auto", text: t`Not in use: ${trouble}` }) : null,
       more ? element("span.setting-more.quiet", { text: more }) : null,
     ];
-    const change = button(`set-${name}`, value || name === "language" ? t("Change") : t("Set up"), () => this.#edit(name));
+    const change = button(`set-${name}`, value ? t("Change") : t("Set up"), () => this.#edit(name));
     change.setAttribute("aria-label", `${change.textContent}: ${title}`);
     return item(title, facts, [fixed ? null : change]);
   }
 
   /** @param {string} name */
   #edit(name) {
-    const { title, unset, hint, fields: make } = SETTINGS[name];
+    const [title, { unset, hint, fields: make }] = [SETTING_TITLES[name], SETTINGS[name]];
     const { value: known = null, trouble } = this.#settings[name] ?? {};
     const { fields, read } = make(known);
     /** @param {string | null | undefined} value */
     const put = async (value) => {
       if (value === undefined) return false;
-      await json("/settings", { method: "PATCH", body: { [name]: value } });
+      await json("/settings", { method: "PATCH", body: { [name]: value } }).catch((error) => {
+        // The node calls the setting by its name in the API.
+        throw new Error(error.message.replace(`\`${name}\``, `“${title}”`));
+      });
       tell(value === null ? t`Removed: ${title}.` : t`Saved: ${title}.`);
       await this.#load();
     };

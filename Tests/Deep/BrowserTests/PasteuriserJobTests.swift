@@ -37,7 +37,7 @@ extension Serial {
         @Test func aServiceFallsDueByRunningHours() async throws {
             try await Shift.run { shift, plant in
                 try report(-200..<(-70), "running", "milk", heat: 74, flow: 50, to: plant)
-                try report(-70..<0, "stopped", "none", heat: 20, flow: 0, to: plant)
+                try report(-70..<0, "stopped", "milk", heat: 74, flow: 50, to: plant)
                 let before = Date(timeIntervalSince1970: Double(plant.origin - 4 * Plant.hour)).ISO8601Format()
                 try await shift.job("a service every two running hours", clicks: 6) {
                     try await shift.click("[data-device=past] a")

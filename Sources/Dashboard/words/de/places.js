@@ -56,4 +56,6 @@ export const places = {
   "For cleaning and other work that comes every week. Alarms in these hours are listed, but not sent. What is still wrong afterwards is sent then. Holidays are left out.": "Für Reinigung und andere Arbeiten, die jede Woche anfallen. Alarme in diesen Zeiten werden aufgelistet, aber nicht gesendet. Was danach noch gestört ist, wird dann gesendet. Freie Tage sind ausgenommen.",
   "At most 12 hours at a stretch, and 42 hours a week in all. It also covers the places in this one.": "Höchstens 12 Stunden am Stück und 42 Stunden je Woche. Das gilt auch für die Orte darin.",
   "somebody has changed this work meanwhile": "jemand hat diese Arbeit inzwischen geändert",
+  "{}: the recurring work “{}” was added.": "{}: Die wiederkehrende Arbeit „{}“ wurde hinzugefügt.",
+  "{}: the recurring work “{}” was removed.": "{}: Die wiederkehrende Arbeit „{}“ wurde entfernt.",
 };
