@@ -8,7 +8,7 @@ const PARTS = {
   device: "use/dashboard.md#one-device",
   place: "use/dashboard.md#a-place",
   limits: "use/dashboard.md#limits",
-  due: "use/records.md",
+  due: "use/due.md",
   changes: "use/changes.md",
   anomalies: "use/dashboard.md#past-alarms",
   compare: "use/exploring.md#compare",

@@ -50,7 +50,7 @@ const SETTINGS = {
 
 export class SettingsSetup {
   #toggle = button("settings", t("Show"), () => (this.#isOpen ? this.#fold() : this.open()));
-  #panel = new Panel({ name: "settings", title: t("Settings"), purpose: t("Language of messages, links, mail server, heartbeat and backups."), manual: "reference/settings.md" }, this.#toggle);
+  #panel = new Panel({ name: "settings", title: t("Settings"), purpose: t("Language of messages, links, mail server, heartbeat and backups."), manual: "use/settings.md" }, this.#toggle);
   element = this.#panel.element;
   #isOpen = false;
   /** @type {Record<string, Setting | undefined>} */
