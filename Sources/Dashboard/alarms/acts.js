@@ -44,11 +44,11 @@ export async function act(alarm, action, details = {}) {
   if (answers.size > KEPT_MAX) answers.delete(answers.keys().next().value);
 }
 
-/** @param {Error & {status?: number}} error */
-function inPlainWords({ status, message }) {
+/** @param {Error & {status?: number, detail?: string}} error */
+function inPlainWords({ status, message, detail }) {
   // Without an answer, the node may or may not have stored the action.
   if (status === undefined) return t`Not confirmed: ${message}. Check the alarm, then try again.`;
-  if (message.includes("now at rev")) return t("Not done: the alarm has just changed. Look at it again, then repeat the action.");
+  if (detail?.includes("now at rev")) return t("Not done: the alarm has just changed. Look at it again, then repeat the action.");
   return t`Not done: ${message.replace("shelve the alarm", "mark it as under repair")}.`;
 }
 

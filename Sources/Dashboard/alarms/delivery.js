@@ -5,7 +5,7 @@ import { hasSomePlaces } from "../live/session.js";
 import { renew } from "../parts/arrange.js";
 import { element } from "../parts/dom.js";
 import { counted, isolated, when } from "../parts/format.js";
-import { t } from "../words/language.js";
+import { quoted, t } from "../words/language.js";
 
 /** The order of the line. */
 const STATES = ["sent", "failing", "waiting", "muted", "held"];
@@ -35,7 +35,7 @@ function wordsOf({ receiver, state, at, detail: given = "" }) {
   switch (state) {
     case "sent": return [detail, t`sent to ${name}`, time].filter(Boolean).join(" ");
     case "held": return t`${name}: held${until}${detail ? ` ${isolated(detail)}` : ""}`;
-    case "failing": return t`${name}: failing${why}`;
+    case "failing": return t`${name}: failing${detail && `: ${isolated(quoted(detail))}`}`;
     case "muted": return t`muted${until}${why}`;
     default: return `${name}: ${t(state)}${until}${why}`;
   }

@@ -6,7 +6,7 @@ import { hasSomePlaces } from "../live/session.js";
 import { element, say } from "../parts/dom.js";
 import { counted, exact, isolated } from "../parts/format.js";
 import { confirmed, tell } from "../parts/notice.js";
-import { t } from "../words/language.js";
+import { quoted, t } from "../words/language.js";
 import { ClauseFields } from "./clause-fields.js";
 import { field, input, mistake, select } from "./editor.js";
 import { scopesOf } from "./limit-scopes.js";
@@ -228,7 +228,7 @@ export class LimitForm {
     const unit = limit.id === this.id ? this.#unit : names.unit(id, this.#type);
     const saved = t`Saved: ${limitText({ ...limit, while: stored.while }, unit, this.#type, id)}.`;
     // The form has told of the conversion, which is the only warning of a limit that covers something.
-    if (warning && !(this.#conversion && covers)) tell(t`${saved} Warning: ${warning}`, "bad");
+    if (warning && !(this.#conversion && covers)) tell(t`${saved} Warning: ${quoted(warning)}`, "bad");
     else tell(this.#clauses.canRest ? saved : t`${saved} It applies from the next reading.`);
   };
 

@@ -4,7 +4,7 @@ import { button } from "../device/editor.js";
 import { element, say } from "../parts/dom.js";
 import { count, counted } from "../parts/format.js";
 import { confirmed } from "../parts/notice.js";
-import { t } from "../words/language.js";
+import { quoted, t } from "../words/language.js";
 import { ImportOptions, inFormWords } from "./options.js";
 import { previewParts } from "./preview.js";
 import * as requests from "./requests.js";
@@ -24,7 +24,7 @@ const holdPage = (event) => event.preventDefault();
 /** @param {"import" | "undo"} action @param {ImportProgress} end */
 function outcome(action, { state, readings, changed, kept, reason }) {
   const isImport = action === "import";
-  if (state === "stopped") return t`Stopped: ${reason}. When that is mended, run it again.`;
+  if (state === "stopped") return t`Stopped: ${quoted(reason)}. When that is mended, run it again.`;
   if (state === "broken") return t`Interrupted after ${count(changed)} of ${counted(readings, "reading")}. Run it again to be sure that it is complete${isImport ? t(", which stores nothing twice, or undo it") : ""}.`;
   if (isImport) return t`Imported ${counted(changed, "reading")}. Only recent ones can raise an alarm.`;
   if (kept) return t`Deleted ${count(changed)} of the ${counted(readings, "reading")} in the file.${t` Kept ${count(kept)} that this import is not known to have added, or that another import brought too.`} If a series has learned from them, relearn it on its device's page.`;
@@ -77,7 +77,7 @@ export class FileImport {
       }
       this.#options.ask([answer.question ?? "", answer.form, ...answer.warnings]);
       this.#shown.replaceChildren(...previewParts(answer, false));
-      this.#say(answer.question ?? t("This is only a preview."), answer.question !== null);
+      this.#say(quoted(answer.question) ?? t("This is only a preview."), answer.question !== null);
       say(this.#start, t`Import ${counted(answer.readings, "reading")}`);
       [this.#preview, this.#buttons.hidden] = [answer, answer.question !== null];
     });
@@ -94,7 +94,7 @@ export class FileImport {
     try {
       const end = await requests.run(action, this.#file, this.#options.values, this.#stopping.signal, ({ state, readings, done, reason }) => {
         [this.#progress.max, this.#progress.value] = [readings, done];
-        this.#say(state === "waiting" ? t`Waiting: ${reason}.` : t`${verb}… Keep this page open.`);
+        this.#say(state === "waiting" ? t`Waiting: ${quoted(reason)}.` : t`${verb}… Keep this page open.`);
       });
       const warning = end.announced === false ? UNNOTED : "";
       this.#say(outcome(action, end) + warning, end.state !== "done" || warning !== "");

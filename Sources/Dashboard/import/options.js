@@ -31,10 +31,10 @@ const MENTION = /--([a-z]+(?:-[a-z]+)*)/g;
  * @param {string} text
  */
 export function inFormWords(text) {
-  const label = (/** @type {string} */ name) => (Object.hasOwn(OPTIONS, name) ? `“${OPTIONS[name].label}”` : `--${name}`);
+  const label = (/** @type {string} */ name) => (Object.hasOwn(OPTIONS, name) ? t`“${OPTIONS[name].label}”` : `--${name}`);
   return text
     .replace(/(--time-column \d+) --time-column /g, "$1|")
-    .replace(/--skip-bad-rows/g, `$& to “${t("skip them")}”`)
+    .replace(/--skip-bad-rows/g, (flag) => t`${flag} to “${t("skip them")}”`)
     .replace(/\b(?:pass|give) (?=(?:another )?--)/g, "set ")
     .replace(/(--(?:date-order|decimal|time-zone|time-column|missing)) (?=dmy|mdy|ymd|point|comma|[A-Z\d-])/g, "$1 to ")
     .replace(MENTION, (_flag, name) => label(name))

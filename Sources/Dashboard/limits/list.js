@@ -10,7 +10,7 @@ import { element, say } from "../parts/dom.js";
 import { counted, isolated } from "../parts/format.js";
 import { isAimedAt } from "../parts/hand.js";
 import { confirmed, tell } from "../parts/notice.js";
-import { t } from "../words/language.js";
+import { quoted, t } from "../words/language.js";
 import { belongsTo, exampleOf, limitsIn } from "./reach.js";
 
 export class LimitsPanel {
@@ -65,7 +65,7 @@ export class LimitsPanel {
       isOwn ? null : element("span.quiet", { text: t("shared with other places") }),
       covers && isOwn ? element("span.quiet", { text: t`covers ${counted(covers, "series", "series")}` }) : null,
       limit.advice ? element("span.setting-more.quiet", { text: t`What to do: ${isolated(limit.advice)}` }) : null,
-      covers === 0 ? element("span.setting-more.setting-state", { text: t`Warning: ${warning ?? t("it covers no series")}` }) : null,
+      covers === 0 ? element("span.setting-more.setting-state", { text: t`Warning: ${quoted(warning) ?? t("it covers no series")}` }) : null,
     );
     return element("li.setting", { data: { limit: id, tone: covers === 0 ? "medium" : "none" } }, facts, may("operate") && example ? change : null, may("operate") && isOwn ? remove : null);
   }

@@ -1,6 +1,6 @@
 // The page's API requests, apart from the live feed. Error messages are written to be shown to the user.
 
-import { t } from "../words/language.js";
+import { quoted, t } from "../words/language.js";
 import { isEdit, sendEdit } from "./edits.js";
 import { readLongList } from "./long-list.js";
 import { isAlarm, isEpisode, isMember, isMute, isNamed, isObject, isPoint, isReceiver, isRejected } from "./shapes.js";
@@ -47,19 +47,24 @@ function signInAgain() {
   if (typeof document !== "undefined") location.reload();
 }
 
-/** @param {Response} response */
+/**
+ * The error's `message` and the reasons of its `errors` are in the reader's language. Its `detail` is the node's English.
+ * @param {Response} response
+ */
 async function failure(response) {
   let detail = "";
   let errors = [];
   try {
     const problem = await response.json();
     detail = String(problem.detail ?? problem.title ?? "");
-    if (Array.isArray(problem.errors)) errors = problem.errors;
+    if (Array.isArray(problem.errors)) errors = problem.errors.map((/** @type {SheetError} */ item) => ({ ...item, reason: quoted(item.reason) }));
   } catch {
     // The body is not a problem document, so it probably came from a proxy.
   }
   if (response.status === 401) signInAgain();
-  return Object.assign(new Error((detail || t`the node answered ${response.status}`).slice(0, ERROR_MAX)), { status: response.status, errors });
+  const worded = quoted(detail);
+  const message = worded === detail ? detail.slice(0, ERROR_MAX) : worded;
+  return Object.assign(new Error(message || t`the node answered ${response.status}`), { status: response.status, detail, errors });
 }
 
 /** @param {string} path @param {RequestOptions} [options] */
@@ -188,7 +193,8 @@ export const alarms = () => list("/alarms", isAlarm);
  * @returns {Promise<Alarm>}
  */
 export const actOnAlarm = (alarm, act, words = {}) => json(`/alarms/${alarm.id}/${act}`, { method: "POST", body: { ...words, rev: alarm.rev } });
-export const receivers = () => list("/receivers", isReceiver);
+/** Returns the receivers, with their troubles in the reader's language. */
+export const receivers = async () => (await list("/receivers", isReceiver)).map((one) => ({ ...one, last_error: quoted(one.last_error), warnings: one.warnings?.map(quoted) }));
 /** Returns the mutes that are in force. */
 export const mutes = () => list("/mutes", isMute);
 /** @returns {Promise<Session>} */

@@ -3,7 +3,7 @@
 import { VERBATIM, button, field, input, select } from "../device/editor.js";
 import { element, find, say } from "../parts/dom.js";
 import { exact, isolated } from "../parts/format.js";
-import { t } from "../words/language.js";
+import { quoted, t } from "../words/language.js";
 import { probe } from "./requests.js";
 
 const PROBE_MILLISECONDS = 1000;
@@ -147,11 +147,11 @@ export class DeviceForm {
     const metrics = rows.map(({ members }, index) => ({ ...members.object, type: `${index}` }));
     const { trouble, values } = await probe({ ...this.map, devices: [{ ...this.#device.object, device_id: "probe", metrics }] }).catch((error) => ({ trouble: String(error.message), values: [] }));
     this.#dueAt = performance.now() + PROBE_MILLISECONDS;
-    say(this.#trouble, trouble ?? "");
+    say(this.#trouble, quoted(trouble) ?? "");
     for (const row of this.#rows) {
       const { value = null, state = null, words = null, reason = null } = values[rows.indexOf(row)] ?? {};
       const shown = state ?? (value === null ? null : `${exact(value)} ${row.members.object.unit ?? ""}`.trim());
-      say(row.output, shown === null ? (reason ?? "") : t`Now ${isolated(shown)}, from ${words}`);
+      say(row.output, shown === null ? (quoted(reason) ?? "") : t`Now ${isolated(shown)}, from ${words}`);
     }
   }
 }

@@ -4,7 +4,7 @@ import { renew } from "../parts/arrange.js";
 import { element } from "../parts/dom.js";
 import { count, counted, isolated, when } from "../parts/format.js";
 import { item } from "../setup/panel.js";
-import { t } from "../words/language.js";
+import { quoted, t } from "../words/language.js";
 import { states } from "./requests.js";
 
 const EVERY_MILLISECONDS = 4000;
@@ -38,7 +38,7 @@ export class ModbusWatch {
 /** @param {ModbusLink} link @param {ModbusDevice} device */
 function troubles(link, { trouble, refused, refused_count }) {
   const more = refused_count > refused.length ? t`and ${count(refused_count - refused.length)} more` : null;
-  return [link.trouble ?? trouble, ...refused.map(({ type, register, reason }) => `${isolated(type)}: ${register} ${reason}`), more].flatMap((text) => text ?? []);
+  return [quoted(link.trouble ?? trouble), ...refused.map(({ type, register, reason }) => `${isolated(type)}: ${register} ${quoted(reason)}`), more].flatMap((text) => text ?? []);
 }
 
 /** @param {ModbusLink} link @param {ModbusDevice} device @param {Child[]} buttons */

@@ -19,7 +19,7 @@ import { healthOf, withTroubles } from "../system/health.js";
 import { ProtectionPanel } from "../system/protection.js";
 import { ReceiversPanel } from "../system/receivers.js";
 import { RetiredPanel } from "../system/retired.js";
-import { t } from "../words/language.js";
+import { quoted, t } from "../words/language.js";
 
 const AUDIT_SHOWN = 20;
 const REFUSED_SHOWN = 20;
@@ -236,7 +236,7 @@ export class ClusterPage {
       [t("last run"), Number.isFinite(lastRun) ? t`${span(this.#site.feed.now - lastRun)} ago` : t("not yet")],
       [t("its result"), pruner?.last_result ?? "–"],
       [t("store"), `${store?.kind ?? "–"}${store?.timescaledb && store.timescaledb !== "none" ? `, TimescaleDB (${store.timescaledb})` : ""}${store?.reachable ? "" : t(" – not reachable")}`],
-      ...(store?.trouble ?? []).map((advice) => [t("its trouble"), advice]),
+      ...(store?.trouble ?? []).map((advice) => [t("its trouble"), quoted(advice)]),
     ]);
     replaceFacts(this.#part.details, [
       [t("fencing token"), pruner?.fencing_token === null ? "–" : count(pruner?.fencing_token)],

@@ -2,7 +2,7 @@
 // The node has the same words for its messages (Finding+Words.swift), and a test compares the two.
 
 import { names } from "../live/names.js";
-import { language, t } from "../words/language.js";
+import { language, quoted, t } from "../words/language.js";
 import { calendarDay, count, counted, duration, isolated, number, when } from "./format.js";
 import { Measure } from "./measure.js";
 
@@ -38,7 +38,7 @@ export function explain(alarm) {
   // A newer node may know more kinds than this page.
   if (words === null && finding.kind !== "other" && finding.text) return isolated(finding.text);
   const others = finding.expected === undefined || finding.peers !== undefined ? "" : t`${finding.kind === "context" ? t(", where") : ";"} the other metrics say ${measure.of(finding.expected)}`;
-  return (words ?? (finding.phrase ? isolated(finding.translations?.[language] ?? finding.phrase) : unknown(alarm, measure))) + others + (finding.deleted ? t("; its readings were deleted") : finding.unwatched ? t("; its limit was removed") : finding.retired ? t("; the device was retired") : "");
+  return (words ?? (finding.phrase ? isolated(quoted(finding.translations?.[language]) ?? finding.phrase) : unknown(alarm, measure))) + others + (finding.deleted ? t("; its readings were deleted") : finding.unwatched ? t("; its limit was removed") : finding.retired ? t("; the device was retired") : "");
 }
 
 /**

@@ -11,7 +11,7 @@ import { confirmed } from "../parts/notice.js";
 import { attempt, copyBox, item } from "../setup/panel.js";
 import { qrCode } from "../setup/qr-code.js";
 import { renewPhone, testPhone } from "../setup/requests.js";
-import { t } from "../words/language.js";
+import { quoted, t } from "../words/language.js";
 
 const ownReceivers = () => (reach.receivers ?? []).filter(({ person }) => person === signedInPerson());
 const hasTopic = () => ownReceivers().some(({ form }) => form === "ntfy");
@@ -87,7 +87,7 @@ export class PhonePage {
     say(this.#result, t("asking…"));
     const { ok, error } = await testPhone(name).catch(({ message }) => ({ ok: false, error: message }));
     mark(this.#result, "tone", ok ? "good" : "high");
-    say(this.#result, ok ? t("The test was sent. If your phone stays quiet, check the topic in the app, and that the app may notify you.") : t`The test was not sent: ${error}.`);
+    say(this.#result, ok ? t("The test was sent. If your phone stays quiet, check the topic in the app, and that the app may notify you.") : t`The test was not sent: ${quoted(error)}.`);
     this.#result.scrollIntoView({ block: "nearest" });
   }
 

@@ -3,7 +3,7 @@
 import { hoursText, lengthText } from "../device/clause-words.js";
 import { reach } from "../live/reach.js";
 import { isolated, when } from "../parts/format.js";
-import { t } from "../words/language.js";
+import { quoted, t } from "../words/language.js";
 
 /** `Rota.usualWait`. */
 export const USUAL_WAIT = "15m";
@@ -49,7 +49,7 @@ export function warningsOf(rota, answered) {
   const idle = reach.receivers ? rota.flatMap(({ who }) => who).filter((name) => !known.has(name) && !known.has(name.toLowerCase())) : [];
   const told = answered.map((text) => {
     const found = /^(.+) has no phone, so their turns pass to the next$/.exec(text);
-    return found ? phonelessText(found[1]) : text;
+    return found ? phonelessText(found[1]) : quoted(text);
   });
   return [...new Set([...told, ...idle.map(phonelessText)])];
 }

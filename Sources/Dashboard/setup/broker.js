@@ -5,7 +5,7 @@ import { BrokerWatch } from "../live/broker.js";
 import { element, find } from "../parts/dom.js";
 import { counted, isolated } from "../parts/format.js";
 import { confirmed } from "../parts/notice.js";
-import { t } from "../words/language.js";
+import { quoted, t } from "../words/language.js";
 import { Panel, attempt, item } from "./panel.js";
 import * as requests from "./requests.js";
 
@@ -59,7 +59,7 @@ export class BrokerSetup {
     const facts = [
       element("span.quiet", { text: [user && t`as ${isolated(user)}`, source === "settings" && t("set by the node's settings")].filter(Boolean).join(", ") }),
       element("a", { href: "#/cluster", title: t("Details and other topics are on the System page"), text: state }),
-      ...troubles.map((text) => element("span.setting-more.setting-state", { dir: "auto", text })),
+      ...troubles.map((text) => element("span.setting-more.setting-state", { dir: "auto", text: quoted(text) })),
       element("span.setting-more.quiet", { text: t`Topics: ${topics.map(isolated).join(", ")}` }),
       source === "settings" && is_stored ? element("span.setting-more.setting-doubt", { text: SHADOWED }) : null,
     ];
@@ -106,7 +106,7 @@ export class BrokerSetup {
     return attempt(async () => {
       this.#panel.showOnce(element("p.quiet", { text: t("Testing…") }));
       const { ok, error } = await requests.testBroker().finally(() => this.#panel.showOnce());
-      this.#panel.showOnce(element(ok ? "p" : "p.setting-doubt", { dir: "auto", text: ok ? t("The broker accepted the login.") : t`The test failed: ${error}.` }));
+      this.#panel.showOnce(element(ok ? "p" : "p.setting-doubt", { dir: "auto", text: ok ? t("The broker accepted the login.") : t`The test failed: ${quoted(error)}.` }));
       this.#watch.now();
     });
   }

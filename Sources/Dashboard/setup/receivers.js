@@ -6,7 +6,7 @@ import { settingAddress } from "../parts/address.js";
 import { element } from "../parts/dom.js";
 import { isolated } from "../parts/format.js";
 import { confirmed, tell } from "../parts/notice.js";
-import { t } from "../words/language.js";
+import { quoted, t } from "../words/language.js";
 import { Panel, attempt, copyBox, item } from "./panel.js";
 import { people, putReceiver, removeReceiver, setFallback, testReceiver } from "./requests.js";
 import { RuleFields } from "./rule-fields.js";
@@ -151,8 +151,8 @@ export class ReceiversSetup {
   #test(name) {
     return attempt(async () => {
       const { ok, status, answer, error } = await testReceiver(name);
-      const said = answer ? t` It said: ${isolated(answer)}` : "";
-      tell(ok ? t`${isolated(name)} took the test message with status ${status}.${said}` : t`${isolated(name)} did not take the test message: ${error}.${said}`, ok ? "good" : "bad");
+      const said = answer ? t` It said: ${isolated(quoted(answer))}` : "";
+      tell(ok ? t`${isolated(name)} took the test message with status ${status}.${said}` : t`${isolated(name)} did not take the test message: ${quoted(error)}.${said}`, ok ? "good" : "bad");
     });
   }
 }

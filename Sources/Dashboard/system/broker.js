@@ -5,7 +5,7 @@ import { may } from "../live/session.js";
 import { renew } from "../parts/arrange.js";
 import { element } from "../parts/dom.js";
 import { count, counted, isolated, moment, when } from "../parts/format.js";
-import { t } from "../words/language.js";
+import { quoted, t } from "../words/language.js";
 import { Listening } from "./listening.js";
 
 const STATES = { connecting: t("is connecting to"), connected: t("reads from"), paused: t("has paused reading from"), disconnected: t("is not connected to") };
@@ -14,7 +14,7 @@ const STATES = { connecting: t("is connecting to"), connected: t("reads from"), 
 function readerLines({ node, state, since, protocol, trouble, counts }, broker) {
   const connection = t`Node ${isolated(node)} ${STATES[state] ?? state} ${broker}${protocol ? ` (MQTT ${protocol})` : ""}, since ${when(Date.parse(since))}.`;
   const figures = t`${counted(counts.messages, "message")} gave ${counted(counts.readings, "reading")}; ${count(counts.unmapped + counts.unreadable)} not understood.`;
-  return [element("p", { text: `${connection} ${figures}` }), ...trouble.map((text) => element("p.broker-trouble", { text }))];
+  return [element("p", { text: `${connection} ${figures}` }), ...trouble.map((text) => element("p.broker-trouble", { text: quoted(text) }))];
 }
 
 /** @param {Broker["unmapped"][number]} row */

@@ -1,7 +1,7 @@
 // Says which node is in trouble, whether readings were lost and whether alarms get out. It claims only what it can prove.
 
 import { count, counted, isolated, when } from "../parts/format.js";
-import { language, t } from "../words/language.js";
+import { language, quoted, t } from "../words/language.js";
 
 const NAMED_MAX = 4;
 
@@ -29,7 +29,7 @@ export function healthOf({ view, ledger, failures }, now, reach = { text: "", is
   const dead = here.filter((member) => member.status === "dead");
   const quiet = here.filter(({ name, status }) => status === "suspect" || (status === "alive" && view.partial.includes(name)));
   const isStoreAway = view.store?.reachable === false;
-  const storeAdvice = view.store?.trouble ?? [];
+  const storeAdvice = view.store?.trouble?.map(quoted) ?? [];
   const troubles = [
     clause(dead.map(({ name }) => name), t`has been down since ${dead.length === 1 ? when(Date.parse(dead[0].since), now) : ""}`, t("are down")),
     clause(quiet.map(({ name }) => name), t("does not answer"), t("do not answer")),
@@ -55,7 +55,7 @@ export function withTroubles(health, troubles) {
   if (troubles.length === 0) return health;
   const level = health.level === "bad" || troubles.some(({ priority }) => priority === "high") ? "bad" : "warn";
   const parts = [...new Set(troubles.map(({ what }) => t(what)))].join(", ");
-  return { level, sentence: t`Starling needs attention: ${parts}. ${health.sentence}`, advice: [...troubles.map(({ text, translations }) => `${isolated(translations?.[language] ?? text)}.`), ...health.advice] };
+  return { level, sentence: t`Starling needs attention: ${parts}. ${health.sentence}`, advice: [...troubles.map(({ text, translations }) => `${isolated(quoted(translations?.[language]) ?? text)}.`), ...health.advice] };
 }
 
 /**

@@ -3,7 +3,7 @@
 import { listenToBroker } from "../live/api.js";
 import { element } from "../parts/dom.js";
 import { counted } from "../parts/format.js";
-import { t } from "../words/language.js";
+import { quoted, t } from "../words/language.js";
 
 /** @param {TopicSurvey["proposals"][number]} proposal */
 function proposalItem({ pattern, topics, topic, sample }) {
@@ -20,7 +20,7 @@ function proposalItem({ pattern, topics, topic, sample }) {
 function summary({ messages, trouble, proposals }) {
   const heard = t`Heard ${counted(messages, "message")}.`;
   const advice = proposals.length > 0 ? t(" To read these topics, add their pattern to the broker's topics on the Set-up page, or to --mqtt-topics, after “presets”.") : "";
-  if (trouble) return t`${heard} The list is incomplete, because ${trouble}.${advice}`;
+  if (trouble) return t`${heard} The list is incomplete, because ${quoted(trouble)}.${advice}`;
   return heard + (advice || (messages > 0 ? t(" Starling knows all their topics.") : ""));
 }
 

@@ -1,4 +1,4 @@
-// The reader's language, and the function that words a text in it (docs/develop/decisions/0056).
+// The reader's language, and the functions that word a text in it (docs/develop/decisions/0056).
 // No module of the worker may import this one: a worker misses the messages that come while it waits for the catalogue.
 
 const KEY = "starling.language";
@@ -15,8 +15,10 @@ function chosen() {
 
 export const language = [chosen(), ...navigator.languages].map((tag) => tag.split("-")[0]).find((code) => Object.hasOwn(LANGUAGES, code)) ?? "en";
 
+const loadingQuotes = language === "de" ? import("./de-quoted.js").then((module) => module.quotes, () => null) : null;
 /** @type {Record<string, string>} The texts by their English templates, which have `{}` in the place of each value. */
 const catalogue = language === "de" ? await import("./de.js").then((module) => module.german, () => ({})) : {};
+const quotes = await loadingQuotes;
 
 /**
  * Call it with a text, or put it before a template literal. A translation takes the values in order, or by number: `{0}`.
@@ -29,6 +31,14 @@ export function t(text, ...values) {
   let next = 0;
   return values.length === 0 ? worded : worded.replace(/\{(\d*)\}/g, (_, number) => String(values[number === "" ? next++ : Number(number)]));
 }
+
+/**
+ * Words an error or a warning that the node has sent in English. Decide by the English text, and show this one.
+ * @template {string | null | undefined} Text
+ * @param {Text} text
+ * @returns {Text | string}
+ */
+export const quoted = (text) => (quotes && typeof text === "string" ? quotes.word(text) : text);
 
 /**
  * Words the markup's own texts and labels.

@@ -1,0 +1,25 @@
+// German for the commonest words of the operating system and of libraries, which the node passes on.
+
+export const libraries = {
+  "Connection refused": "Verbindung abgelehnt",
+  "connection refused": "Verbindung abgelehnt",
+  "Connection timed out": "Zeit abgelaufen",
+  "connection timed out": "Zeit abgelaufen",
+  "No route to host": "Rechner nicht erreichbar",
+  "no route to host": "Rechner nicht erreichbar",
+  "Network is unreachable": "Netz nicht erreichbar",
+  "network is unreachable": "Netz nicht erreichbar",
+  "No such file or directory": "nicht vorhanden",
+  "no such file or directory": "nicht vorhanden",
+  "Permission denied": "keine Berechtigung",
+  "permission denied": "keine Berechtigung",
+  "No space left on device": "der Datenträger ist voll",
+  "Couldn't connect to server": "keine Verbindung zum Server",
+  "Could not connect to server": "keine Verbindung zum Server",
+  "Couldn't resolve host name": "der Name des Servers ist nicht bekannt",
+  "Could not resolve hostname": "der Name des Servers ist nicht bekannt",
+  "Timeout was reached": "keine rechtzeitige Antwort",
+  "Failure when receiving data from the peer": "die Gegenstelle hat die Verbindung abgebrochen",
+  "The value '{}' is invalid for '--missing <number>'": "--missing muss eine Zahl sein, lautet aber „{}“",
+  "Login denied": "Anmeldung abgelehnt",
+};
