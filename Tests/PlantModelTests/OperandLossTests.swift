@@ -15,8 +15,9 @@ struct OperandLossTests {
     }
 
     @Test mutating func droppingTheOperandIsALoss() {
-        #expect(shop.request { [probe] in $0.name(.role(probe.metric), "dropped", of: "probe") } == ["idle_limit cold"])
-        #expect(shop.request { [probe] in $0.name(.role(probe.metric), "watched", of: "probe") } == [])
+        let field = NameField.role(probe.metric)
+        let losses = ["dropped", "watched"].map { role in shop.request { $0.name(field, role, of: "probe") } }
+        #expect(losses == [["idle_limit cold"], []])
     }
 
     @Test func deletingItsDeviceIsALoss() {

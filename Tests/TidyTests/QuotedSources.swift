@@ -33,11 +33,13 @@ enum QuotedSources {
         "MQTT/Broker.swift", "MQTT/Link", "MQTT/Reader/Reader+Ingest.swift", "MQTT/Reader/Reader+Status.swift",
         "MQTT/Reader/RefusalAdvice.swift", "MQTT/Topics/TopicPattern.swift", "MQTT/Topics/UnreadTopics.swift",
         "MQTTCore", "Messages", "Modbus", "Node/Alerts/AlarmActions.swift", "Node/Alerts/Webhook", "Node/Models",
-        "Plant", "Ports/Alerts", "Ports/Naming/NameEntry.swift", "Ports/Node/MQTTStatus.swift", "Ports/Setup",
+        "Plant", "Ports/Alerts", "Ports/Naming/NameEntry.swift", "Ports/Naming/ServicePlan+Written.swift",
+        "Ports/Node/MQTTStatus.swift", "Ports/Setup",
         "Ports/Store/ReadingStore.swift", "Setup", "Store/Postgres/Schema/PostgresStore+Timescale.swift",
         "Store/Postgres/Schema/TimescaleWatch.swift", "Upkeep/Duties/Errand.swift",
-        "starling/Commands/FileOptions.swift",
+        "starling/Assembly/SettingSwitch.swift", "starling/Commands/FileOptions.swift",
         "starling/History/HistoryFiles.swift", "starling/History/UploadReading.swift",
+        "starling/Settings/SettingValues.swift", "starling/Settings/SettingValues+Alerts.swift",
     ]
 
     private static let exemptions: [Exemption] = [
@@ -53,11 +55,16 @@ enum QuotedSources {
             "HTTPAPI/Endpoints/Mutes", "HTTPAPI/Endpoints/SignIn"),
         // Only the command line or a starting node says these.
         .all(
-            in: "HTTPServer/Connections/Certificates", "HTTPServer/Connections/HTTPAPIError", "Messages/MailServer",
+            in: "HTTPServer/Connections/Certificates", "HTTPServer/Connections/HTTPAPIError",
             "Setup/Keys/"),
         .starting(
             "standard input", "Reading files", "{} MB", "{} has more than", "{}, {} (", "{} readings of",
             in: "InputFiles/InputFile", "starling/"),
+        Exemption(paths: ["starling/Settings/"]) { text in
+            !["en or de", "the address that people", "an address such as"].contains(where: text.template.hasPrefix)
+        },
+        // The API answers with a general text in its place.
+        .starting("a list would", in: "HTTPAPI/Plant/GetDue"),
         // Headers, styles, help for metrics, and the titles of problems.
         .all(
             in: "HTTPServer/Connections/Answer+Bytes", "HTTPServer/Metrics/", "HTTPServer/Stream/StreamPermits",
@@ -73,7 +80,8 @@ enum QuotedSources {
         // Pieces that the page words in other ways.
         .starting("not read", "; beside it", " and {} more", in: "Formats/History/"),
         .starting(
-            "off duty", "next on duty", "comma-separated", "one that starts", in: "Alerting/",
+            "off duty", "next on duty", "by the rule", " until it", "comma-separated", "one that starts",
+            in: "Alerting/",
             "Node/Alerts/Webhook/Receivers"),
         // System alarms, which the node translates.
         .all(in: "Plant/Protection/LossAlarms"),
@@ -81,7 +89,7 @@ enum QuotedSources {
         // Records for the audit, the journal and the list of models, and names in the store.
         .all(
             in: "Plant/Editing/ChangeWords", "Plant/Past/", "Ports/Alerts/Alerts.swift", "Ports/Alerts/AnomalyEpisode"),
-        Exemption(paths: ["Setup/SetupBook"]) { $0.lead.hasSuffix("return") },
+        Exemption(paths: ["Setup/SetupBook", "Setup/PageSettings"]) { $0.lead.hasSuffix("return") },
         Exemption(paths: ["Node/Models/Registrar"]) { $0.calls.isEmpty },
         Exemption(paths: ["Ports/Naming/NameEntry"]) { !$0.template.hasPrefix("must") },
         .starting("{}: ", "is not {}", in: "Ports/Alerts/AlarmAct", "Node/Alerts/AlarmActions"),

@@ -48,7 +48,7 @@ export function warningsOf(rota, answered) {
   const known = new Set(reach.receivers?.flatMap(({ name, person }) => [name, person?.toLowerCase()]));
   const idle = reach.receivers ? rota.flatMap(({ who }) => who).filter((name) => !known.has(name) && !known.has(name.toLowerCase())) : [];
   const told = answered.map((text) => {
-    const found = /^(.+) has no phone, so their turns pass to the next$/.exec(text);
+    const found = /^(.+) has no phone for this place, so their turns pass to the next$/.exec(text);
     return found ? phonelessText(found[1]) : quoted(text);
   });
   return [...new Set([...told, ...idle.map(phonelessText)])];

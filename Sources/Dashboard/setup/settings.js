@@ -5,7 +5,7 @@ import { json, system } from "../live/api.js";
 import { element, say } from "../parts/dom.js";
 import { confirmed, tell } from "../parts/notice.js";
 import { backupLine } from "../system/care.js";
-import { LANGUAGES, t } from "../words/language.js";
+import { LANGUAGES, quoted, t } from "../words/language.js";
 import { mailFields } from "./mail-fields.js";
 import { Panel, item } from "./panel.js";
 import { SETTING_TITLES } from "./setting-titles.js";
@@ -96,7 +96,7 @@ export class SettingsSetup {
     const facts = [
       element(value ? "bdi" : "span.quiet", { text: value ? (name === "language" && LANGUAGES[value]) || value : unset }),
       fixed ? element("span.quiet", { text: t("set by the node's settings") }) : null,
-      trouble ? element("span.setting-more.setting-doubt", { dir: "auto", text: t`Not in use: ${trouble}` }) : null,
+      trouble ? element("span.setting-more.setting-doubt", { dir: "auto", text: t`Not in use: ${quoted(trouble)}` }) : null,
       more ? element("span.setting-more.quiet", { text: more }) : null,
     ];
     const change = button(`set-${name}`, value ? t("Change") : t("Set up"), () => this.#edit(name));

@@ -9,12 +9,13 @@ import { libraries } from "./de-quoted/libraries.js";
 import { modbus } from "./de-quoted/modbus.js";
 import { plant } from "./de-quoted/plant.js";
 import { requests } from "./de-quoted/requests.js";
+import { settings } from "./de-quoted/settings.js";
 import { setup } from "./de-quoted/setup.js";
 import { store } from "./de-quoted/store.js";
 import { kinds } from "./de-values.js";
 import { Templates } from "./templates.js";
 
-const catalogue = { ...alarms, ...broker, ...devices, ...files, ...imports, ...libraries, ...modbus, ...plant, ...requests, ...setup, ...store };
+const catalogue = { ...alarms, ...broker, ...devices, ...files, ...imports, ...libraries, ...modbus, ...plant, ...requests, ...settings, ...setup, ...store };
 
 /**
  * Receivers.swift rewords a text about several addresses for the single one of a form.

@@ -2,23 +2,26 @@
 
 /** The labels that the page's forms give to the fields of the API. */
 const FIELDS = new Map(Object.entries({
-  address: "Adresse", advice: "Was zu tun ist", after: "Beruhigungszeit", at: "Zeit", at_most: "Längste Pause", bit: "Bit", by: "Ihr Name",
-  connect_pause: "Pause nach dem Verbinden", device: "Gerät", device_id: "Gerät", devices: "Geräte", every: "Lesen alle", for: "Dauer", format: "Format",
-  formula: "Berechnete Größe", from: "Beginn", gap_max: "Ungenutzte Register dazwischen", high: "Obergrenze", holds_for: "Ein Wert gilt",
-  holidays: "Freie Tage", hours: "Zeiten", hysteresis: "Hysterese", id: "Kennung", instead_of: "Ausnahme von", is: "Zustand", kind: "Art",
-  label: "Merkmal", labels: "Merkmale", links: "Verbindungen", low: "Untergrenze", map: "Registerliste", measures: "Gemessen wird", metrics: "Messgrößen",
-  month: "Monat", name: "Name", next_after: "Wartezeit bis zur nächsten Person", no_value: "Code für „kein Wert“", node: "Knoten", note: "Notiz",
-  offset: "Versatz", open: "Öffnungszeiten", order: "Byte-Reihenfolge", parent: "Liegt in", password: "Passwort", path: "Ort",
-  pause: "Pause zwischen Anfragen", person: "Gehört", place: "Ort", places: "Orte", priority: "Priorität", q: "Suche", query: "Ansicht",
-  reason: "Grund", receiver: "Empfänger", register: "Register", registers_max: "Register je Anfrage", role: "Rolle", rota: "Dienstplan", rules: "Regeln",
-  scale: "Faktor", since: "Seit", states: "Zustände", text: "Text", time_zone: "Zeitzone", timeout: "Wartezeit auf die Antwort", to: "Ende",
-  topics: "Topics", type: "Messgröße", unit: "Einheit", unit_id: "Unit-ID", until: "Bis", valid: "Gültiger Bereich", version: "Version",
-  while: "Nur solange …", who: "Im Dienst",
+  address: "Adresse", advice: "Was zu tun ist", after: "Beruhigungszeit", at: "Zeit", at_most: "Längste Pause", backup_dir: "Tägliche Sicherungen",
+  bit: "Bit", by: "Ihr Name", calibrated: "Zuletzt kalibriert", calibration_due: "Nächste Kalibrierung fällig",
+  connect_pause: "Pause nach dem Verbinden", device: "Gerät", device_id: "Gerät", devices: "Geräte", every: "Lesen alle",
+  every_hours: "Betriebsstunden zwischen Wartungen", for: "Dauer", format: "Format", formula: "Berechnete Größe", from: "Beginn",
+  gap_max: "Ungenutzte Register dazwischen", heartbeat: "Lebenszeichen", high: "Obergrenze", holds_for: "Ein Wert gilt", holidays: "Freie Tage",
+  hours: "Zeiten", hysteresis: "Hysterese", id: "Kennung", instead_of: "Ausnahme von", is: "Zustand", kind: "Art", label: "Merkmal",
+  labels: "Merkmale", language: "Sprache der Nachrichten", links: "Verbindungen", low: "Untergrenze", map: "Registerliste", measures: "Gemessen wird",
+  metrics: "Messgrößen", month: "Monat", name: "Name", next_after: "Wartezeit bis zur nächsten Person", no_value: "Code für „kein Wert“",
+  node: "Knoten", note: "Notiz", offset: "Versatz", open: "Öffnungszeiten", order: "Byte-Reihenfolge", parent: "Liegt in", password: "Passwort",
+  path: "Ort", pause: "Pause zwischen Anfragen", person: "Gehört", place: "Ort", places: "Orte", priority: "Priorität",
+  public_url: "Adresse für Links", q: "Suche", query: "Ansicht", reason: "Grund", receiver: "Empfänger", register: "Register",
+  registers_max: "Register je Anfrage", role: "Rolle", rota: "Dienstplan", rules: "Regeln", scale: "Faktor", service: "Wartung",
+  serviced: "Letzte Wartung", since: "Seit", smtp: "Mailserver", states: "Zustände", text: "Text", time_zone: "Zeitzone",
+  timeout: "Wartezeit auf die Antwort", to: "Ende", topics: "Topics", type: "Messgröße", unit: "Einheit", unit_id: "Unit-ID", until: "Bis",
+  valid: "Gültiger Bereich", version: "Version", while: "Nur solange …", who: "Im Dienst", work: "Wiederkehrende Arbeiten",
 }));
 /** What a change can be about, apart from the fields of devices and metrics. */
 const SETTINGS = new Map(Object.entries({
   broker: "Broker", calendar: "Kalender", fallback: "Ersatzempfänger", fitting: "Austausch", key: "Schlüssel", limit: "Grenzwert", link: "Modbus",
-  mute: "Stummschaltung", person: "Person", place: "Ort", receiver: "Empfänger", rota: "Dienstplan", work: "Geplante Arbeiten",
+  mute: "Stummschaltung", person: "Person", place: "Ort", receiver: "Empfänger", rota: "Dienstplan", setting: "Einstellung", work: "Geplante Arbeiten",
 }));
 const SEPARATORS = new Map(Object.entries({ commas: "Kommas", semicolons: "Semikolons", tabs: "Tabulatoren", point: "Punkt", comma: "Komma" }));
 const JOINTS = new Map(Object.entries({ " and ": " und ", " or ": " oder ", " beside ": " neben ", ", not ": ", nicht " }));
