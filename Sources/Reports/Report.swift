@@ -2,7 +2,7 @@ package import Plant
 package import Ports
 package import Telemetry
 
-/// The log of a place for a month, or for some days (docs/use/records.md).
+/// The log of a place for a month, or for some days (docs/reference/records.md).
 package struct Report: Sendable {
     /// One `Posting`, as far as it lies in the log.
     package struct Line: Sendable {

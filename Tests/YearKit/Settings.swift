@@ -65,7 +65,7 @@ struct Settings: Equatable {
         }
     }
 
-    /// A rule keeps a sensor that gets a new name, by its id if another has that name too (docs/use/changes.md).
+    /// A rule keeps a sensor that gets a new name, by its id if another has that name too (docs/reference/changes.md).
     mutating func rename(to new: [String: String]) {
         let old = exchange(&names, with: new)
         for case (let phone, .devices(let words)) in phones {

@@ -1,7 +1,7 @@
 package import Ports
 import Telemetry
 
-/// Says which alarms a receiver gets and when: `[RECEIVER:] [HOURS:] CONDITION` (docs/use/receivers.md).
+/// Says which alarms a receiver gets and when: `[RECEIVER:] [HOURS:] CONDITION` (docs/reference/delivery.md).
 ///
 /// A receiver gets an alarm if all of its rules that are in force admit it.
 package struct AlertRule: Hashable, Sendable, CustomStringConvertible {

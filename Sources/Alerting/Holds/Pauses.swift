@@ -3,7 +3,8 @@ import Telemetry
 
 /// The holds that people set for a time: mutes, shelvings and planned work.
 ///
-/// A pause hides a broken limit for good only if that lay within it, whenever the readings come (docs/use/holds.md).
+/// A pause hides a broken limit for good only if that lay within it, whenever the readings come
+/// (docs/reference/delivery.md).
 package struct Pauses: Hashable, Sendable {
     /// How long the rest of an upload is awaited, in microseconds.
     static let uploadPatience: Int64 = 30_000_000

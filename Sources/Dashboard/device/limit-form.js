@@ -39,7 +39,7 @@ function heldText(priority) {
 }
 
 /**
- * Says whether an alarm of this priority is repeated (docs/use/receivers.md#reminders-and-escalation).
+ * Says whether an alarm of this priority is repeated (docs/reference/delivery.md#reminders-and-escalation).
  * @param {string} priority
  */
 function repeatText(priority) {

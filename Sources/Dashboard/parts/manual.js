@@ -7,7 +7,7 @@ const PARTS = {
   "": "use/dashboard.md#plant",
   device: "use/dashboard.md#one-device",
   place: "use/dashboard.md#a-place",
-  limits: "use/dashboard.md#limits",
+  limits: "use/limits.md",
   due: "use/due.md",
   changes: "use/changes.md",
   anomalies: "use/dashboard.md#past-alarms",

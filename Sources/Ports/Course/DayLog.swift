@@ -1,6 +1,6 @@
 package import Telemetry
 
-/// Sums up a series day by day in one pass, with its gaps and its time beyond limits (docs/use/records.md).
+/// Sums up a series day by day in one pass, with its gaps and its time beyond limits (docs/reference/records.md).
 package struct DayLog: ReadingSink {
     package struct Day: Hashable, Sendable {
         package let span: Range<Instant>

@@ -15,7 +15,7 @@ export const requests = {
   "a person of some places has no models": "Personen mit nur einigen Orten sehen keine Modelle",
   "the device is in another place": "das Gerät ist an einem anderen Ort",
   "an administrator sees why": "ein Administrator sieht den Grund",
-  "this port speaks TLS: use https://. Only /ingest/ecowitt takes plain HTTP, with a key that may only send": "dieser Port spricht TLS; verwenden Sie https://",
+  "without TLS, this node takes only a POST with a key that may do nothing but send: make one on the Set-up page": "ohne TLS nimmt dieser Knoten nur ein POST mit einem Schlüssel an, der nur senden darf; erstellen Sie einen auf der Seite „Einrichtung“",
   "no such path: /openapi.json lists all paths": "diese Funktion kennt der Knoten nicht; laden Sie die Seite neu",
   "this path allows only {}": "diese Funktion kennt der Knoten nicht (erlaubt: {}); laden Sie die Seite neu",
   "the node's log has the reason under request id {}": "der Grund steht im Log des Knotens unter der Anfrage {}",
