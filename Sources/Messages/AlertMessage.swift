@@ -151,6 +151,11 @@ package struct AlertMessage: Sendable {
             return say("\(subject) has not come back. Starling now takes its behaviour as usual, which ends the alarm.")
                 + also
         }
+        if isDue, finding["peers"] != nil {
+            return say(
+                "\(subject): this is no longer due. The alarm also stood for other sensors. Any that are still due get a new one."
+            )
+        }
         if isDue { return say("\(subject): this is no longer due.") }
         if finding["kind"]?.text == Finding.Kind.forecast.rawValue {
             return say("\(subject) is no longer forecast to reach its limit. This ends only that forecast.")

@@ -20,6 +20,20 @@ struct OperandLossTests {
         #expect(losses == [["idle_limit cold"], []])
     }
 
+    @Test mutating func aNewSensorKeepsTheWatchBeforeItsFirstResult() throws {
+        let formula = try #require(shop.plant.names.formulas[ProtectedShop.chest]?[ProtectedShop.air])
+        shop.write {
+            $0.set(AlarmLimit(id: "cold", metric: ProtectedShop.air, devices: GlobPattern("chest"), low: nil, high: 8))
+        }
+        shop.wait()
+        shop.report("new", "other")
+        let losses = try shop.request {
+            try Replacement(ProtectedShop.chest, by: DeviceID(unchecked: "new")).enter(in: &$0, seeing: [])
+            $0.name(.formula(ProtectedShop.air), formula.text, of: "new")
+        }
+        #expect(losses == [])
+    }
+
     @Test func deletingItsDeviceIsALoss() {
         var gone = Inventory()
         gone.add(probe.device, [probe.metric], lastHeard: .epoch)

@@ -39,4 +39,10 @@ package struct AlarmScene {
     package let names: NameCatalogue
     package let valueLimits: LimitIndex
     package let time: Instant
+    let pauses: Pauses
+
+    /// Whether a mute or the node's filter keeps such an alarm from all receivers.
+    func isUnsent(_ episode: AnomalyEpisode) -> Bool {
+        pauses.mute(of: episode, at: time) != nil || !settings.filter.accepts(episode, names: names)
+    }
 }

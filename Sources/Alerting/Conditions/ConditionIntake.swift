@@ -11,7 +11,7 @@ struct ConditionIntake {
         let scene = AlarmScene(
             active: Dictionary(active.map { ($0.episode.series, $0.alert) }) { $1 }, settings: book.context.settings,
             names: book.context.names,
-            valueLimits: book.context.valueLimits, time: step.time)
+            valueLimits: book.context.valueLimits, time: step.time, pauses: book.context.pauses)
         for entry in active {
             note(source.absence(of: book.context.alarm(of: entry.alert), in: scene), of: entry, &book, &step)
         }

@@ -18,6 +18,8 @@ package struct Pauses: Hashable, Sendable {
 
     var muteAllForGood: Bool { mutes.contains(where: \.isTotal) }
 
+    func mute(of episode: AnomalyEpisode, at time: Instant) -> Mute? { Mute.holding(episode, among: mutes, at: time) }
+
     /// - Parameters:
     ///   - isKnown: Whether a receiver has heard that the fault is there.
     ///   - heard: When the sender learned of the fault. If its pause was over by then, its end may be on its way.

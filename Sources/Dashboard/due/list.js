@@ -21,7 +21,7 @@ const ASK_EVERY_MILLISECONDS = 30000;
 /** The list grows by this many rows at a time. */
 const ROWS_SHOWN = 50;
 /** @type {Record<string, string[]>} The word of each state, and the priority of its alarm. */
-const STATES = { overdue: [t("overdue"), "medium"], soon: [t("soon"), "low"], ok: [t("in time"), "none"] };
+const STATES = { overdue: [t("overdue"), "medium"], uncounted: [t("not counted"), "low"], soon: [t("soon"), "low"], ok: [t("in time"), "none"] };
 
 /** @param {unknown} row @returns {row is DueItem} */
 const isItem = (row) => isObject(row) && typeof row.device_id === "string" && typeof row.state === "string";
@@ -30,7 +30,8 @@ const isItem = (row) => isObject(row) && typeof row.device_id === "string" && ty
 function wordsOf({ what, device_id: id, calibrated, due = "", days_left: days = 0, type = "", type_name, every_hours: every, hours, serviced }) {
   if (what === "service") {
     const last = serviced ? t`last serviced ${when(Date.parse(serviced))}` : "";
-    return [t`Service: ${count(Math.floor(hours ?? NaN))} of ${count(every)} running hours`, [t`counted by ${isolated(type_name ?? names.metric(id, type))}`, last].filter(Boolean).join(", ")];
+    if (hours === undefined) return [t("Service"), t`its running hours cannot be counted, because ${isolated(type)} has no readings or no unit of time`];
+    return [t`Service: ${count(Math.floor(hours))} of ${count(every)} running hours`, [t`counted by ${isolated(type_name ?? names.metric(id, type))}`, last].filter(Boolean).join(", ")];
   }
   const left = days === 0 ? t("today") : days > 0 ? t`days left: ${count(days)}` : t`${counted(-days, "day")} late`;
   return [t`Calibration: due on ${calendarDay(due)}`, [left, calibrated && t`last calibrated ${calendarDay(calibrated)}`].filter(Boolean).join(", ")];

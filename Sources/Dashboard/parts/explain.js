@@ -153,8 +153,9 @@ function split({ value = NaN, expected = NaN, peers: others = 0, apart = 0 }, me
 }
 
 /** @param {Finding & {date?: string, overdue?: boolean}} finding */
-function due({ text, date, overdue, peers: others = 0, value = NaN, bound = NaN }) {
+function due({ text, types, date, overdue, peers: others = 0, value = NaN, bound = NaN }) {
   if (language === "en" && text) return text;
+  if (types?.length) return t`its running hours cannot be counted, because ${types[0]} has no readings or no unit of time`;
   if (!date) return overdue ? t`has run ${count(value)} hours, and its service was due at ${number(bound)}` : t`has run ${count(value)} of the ${number(bound)} hours until its service`;
   const day = language === "en" ? date : calendarDay(date);
   const like = others === 0 ? "" : others === 1 ? t(", like that of 1 other sensor") : t`, like that of ${count(others)} other sensors`;

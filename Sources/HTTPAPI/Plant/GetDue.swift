@@ -35,12 +35,12 @@ struct GetDue {
                 json.member("due", date)
                 json.key("days_left")
                 json.value(daysLeft)
-            case .service(let every, let hours, let since):
+            case .service(let every, _, let since), .uncounted(let every, let since):
                 json.member("what", "service")
                 json.member("type", due.series.metric.text)
                 json.member("type_name", names.metrics[due.series.metric]?.name)
                 json.member("every_hours", every)
-                json.member("hours", hours)
+                if case .service(_, let hours, _) = due.what { json.member("hours", hours) }
                 json.member("serviced", since.description)
             }
         }

@@ -13,6 +13,7 @@ extension PlantDraft {
         if author != nil {
             try checkCounts()
             try checkClauses()
+            try checkWork()
         }
         if isFromFile { try checkFormerPaths() }
         fitLimits()
@@ -57,6 +58,24 @@ extension PlantDraft {
                 )
             }
         }
+    }
+
+    /// The work of a place adds to that of the places around it.
+    private func checkWork() throws(PlantRefusal) {
+        guard keys.contains(where: { $0.kind == PlaceCalendar.kind }) else { return }
+        func overworked(_ plant: PlantState) -> Set<String> {
+            let all = plant.limitIndex.calendars
+            let long = all.filter {
+                !$1.work.isEmpty && !RecurringWork.isShortEnough(all.around($0).flatMap(\.work).map(\.hours))
+            }
+            return Set(long.values.map(\.place))
+        }
+        guard case let now = overworked(plant), !now.isEmpty, let place = now.subtracting(overworked(before)).min()
+        else { return }
+        let (stretch, week) = (RecurringWork.stretchHoursMax, RecurringWork.weekHoursMax)
+        throw .conflict(
+            "with the work of the places around it, \(place) would have over \(stretch) hours at a time or \(week) a week: shorten some"
+        )
     }
 
     /// Why a formula that this change sets could not be computed.

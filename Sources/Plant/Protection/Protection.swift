@@ -95,9 +95,12 @@ package struct Protection: Sendable {
                 series, differences([former, left]) { former.subtracting(left) }, isUnfed: plant.names.isDropped(series)
             )
         }
+        // A formula that a new sensor has taken over gets its first result only with the next reading.
+        let operands = plant.names.formula(of: heir).map(\.operands)
+        let isUnfed = inventory.misses(heir) && operands?.contains(where: inventory.misses) != false
         let isInService = self.series(of: series.device, in: inventory).contains(series)
-        let left = isInService ? cover(of: series) : inventory.misses(heir) ? Cover() : cover(of: heir)
-        var loss = Loss(series, former.subtracting(left), isUnfed: inventory.misses(heir))
+        let left = isInService ? cover(of: series) : isUnfed ? Cover() : cover(of: heir)
+        var loss = Loss(series, former.subtracting(left), isUnfed: isUnfed)
         if inventory.devices[heir.device] != nil { loss.series = heir }
         return loss
     }

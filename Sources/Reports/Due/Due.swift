@@ -4,11 +4,13 @@ package import Telemetry
 /// A calibration or a service, and how near it is (docs/develop/decisions/0079).
 package struct Due: Hashable, Sendable {
     /// Raw values are in the API.
-    package enum State: String, Sendable { case overdue, soon, ok }
+    package enum State: String, Sendable { case overdue, uncounted, soon, ok }
 
     package enum What: Hashable, Sendable {
         case calibration(on: String, daysLeft: Int)
         case service(every: Double, hours: Double, since: Instant)
+        /// The metric of a service has no readings, or is a meter of something else than time.
+        case uncounted(every: Double, since: Instant)
     }
 
     /// For a calibration, the series that carries its alarm.
@@ -35,8 +37,12 @@ package struct Due: Hashable, Sendable {
         switch what {
         case .calibration(_, let days): Double(days + 1) / Double(Self.soonDays + 1)
         case .service(let every, let hours, _): (every - hours) / every / Self.soonPart
+        case .uncounted: .leastNormalMagnitude
         }
     }
 
-    package var state: State { leeway <= 0 ? .overdue : leeway <= 1 ? .soon : .ok }
+    package var state: State {
+        if case .uncounted = what { return .uncounted }
+        return leeway <= 0 ? .overdue : leeway <= 1 ? .soon : .ok
+    }
 }

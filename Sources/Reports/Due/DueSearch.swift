@@ -37,8 +37,13 @@ package struct DueSearch {
                 if let due = carrier.flatMap({ Due(calibrationOf: $0, in: names, today: today) }) {
                     found.all.append(due)
                 }
-                for series in all {
-                    do { if let due = try await counter.service(of: series) { found.all.append(due) } } catch {
+                for metric in names[one.device].metrics.keys.sorted() {
+                    let series = Series(device: one.device, metric: metric)
+                    do {
+                        if let due = try await counter.service(of: series, isFed: kept.contains(series)) {
+                            found.all.append(due)
+                        }
+                    } catch {
                         found.isWhole = false
                     }
                 }

@@ -29,6 +29,10 @@ extension Finding {
         due { ($0.value, $0.bound, $0.isOverdue) = (hours.rounded(.down), every, hours >= every) }
     }
 
+    package static func uncountedService(of every: Double, by metric: Metric) -> Finding {
+        due { ($0.bound, $0.metrics) = (every, [metric]) }
+    }
+
     private static func due(_ fill: (inout Finding) -> Void) -> Finding {
         var finding = Finding(.due, .due, "", fill)
         finding.reason = finding.dueWords(.english)

@@ -126,6 +126,9 @@ extension Finding {
     }
 
     func dueWords(_ say: Language) -> String {
+        if let metric = metrics.first {
+            return say("its running hours cannot be counted, because \(metric.text) has no readings or no unit of time")
+        }
         guard let date else {
             let (hours, every) = (say.count(value ?? 0), say.number(bound ?? 0))
             return isOverdue

@@ -96,8 +96,12 @@ extension Language {
         "{} hours": "{} Stunden",
         "{} days": "{} Tage",
         "anybody": "jemand",
-        "has run {} hours, and its service was due at {}": "ist {} Stunden gelaufen, die Wartung war bei {} fällig",
-        "has run {} of the {} hours until its service": "ist {} der {} Stunden bis zur Wartung gelaufen",
+        "has run {} hours, and its service was due at {}": "ist {} Stunden gelaufen, und die Wartung war bei {} fällig",
+        "has run {} of the {} hours until its service": "ist {} von {} Stunden bis zur Wartung gelaufen",
+        "its running hours cannot be counted, because {} has no readings or no unit of time":
+            "die Betriebsstunden lassen sich nicht zählen, weil {} keine Messwerte oder keine Zeiteinheit hat",
+        "{}: this is no longer due. The alarm also stood for other sensors. Any that are still due get a new one.":
+            "{}: Das ist nicht mehr fällig. Der Alarm galt auch für weitere Sensoren. Die noch fälligen erhalten einen neuen.",
         "its calibration was due on {}": "die Kalibrierung war am {} fällig",
         "its calibration is due on {}": "die Kalibrierung ist am {} fällig",
         ", like that of 1 other sensor": ", wie bei 1 weiteren Sensor",

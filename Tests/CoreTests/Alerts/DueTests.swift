@@ -7,6 +7,7 @@ import Testing
 /// The bench's clock starts on 2026-11-22.
 struct DueTests {
     private var bench = AlertBench.sender()
+    private var mutes: [Mute] = []
 
     private static func series(_ id: String) -> Series { AlertBench.episode(id, 0).series }
 
@@ -22,7 +23,7 @@ struct DueTests {
         }
         return (0..<8).flatMap { _ in
             bench.wait(1)
-            bench.answerLook()
+            bench.answerLook { [mutes] in $0.mutes = mutes }
             for kind in DueSource.Kind.allCases {
                 let source = DueSource(DueSearch.Findings(all + services), of: kind)
                 bench.note(bench.core.handle(reportOf: source, now: bench.now, at: bench.time))
@@ -49,6 +50,21 @@ struct DueTests {
             return pass()
         }
         #expect(walk.map { $0.has("ended_because", #""recovered""#) } == [true])
+    }
+
+    @Test mutating func aMutedSensorCarriesNoAlarmForOthers() {
+        mutes = [Mute(scope: Mute.Scope(device: DeviceID(unchecked: "a")), since: .epoch, until: nil, reason: "")]
+        set(.calibrationDue, "2026-12-01", ["a", "b", "c", "d", "e"])
+        #expect(
+            pass().map { $0.text.contains("like that of 3 other sensors") && $0.has("device_id", #""b""#) } == [true])
+    }
+
+    @Test mutating func aCalibrationKeepsItsAlarmWhenAnotherMetricComesFirst() {
+        let other = Series(device: DeviceID(unchecked: "a"), metric: Metric(unchecked: "battery"))
+        let told = [Self.series("a"), other].map {
+            pass(services: [Due($0, .calibration(on: "2026-12-01", daysLeft: 9))])
+        }
+        #expect(told.map(\.count) == [1, 0])
     }
 
     @Test mutating func aServiceGetsWorseOnlyWhenItIsOverdue() {

@@ -112,7 +112,7 @@ struct DashboardWordsTests {
         .calibration(dueOn: "2027-11-20", isOverdue: false, others: 0),
         .calibration(dueOn: "2027-11-20", isOverdue: true, others: 1),
         .calibration(dueOn: "2027-11-20", isOverdue: true, others: 1_200), .service(after: 460.5, of: 500),
-        .service(after: 2_010, of: 2_000),
+        .service(after: 2_010, of: 2_000), .uncountedService(of: 500, by: Metric(unchecked: "flow")),
     ]
 
     /// Compares the page's words with those that the node puts into messages.

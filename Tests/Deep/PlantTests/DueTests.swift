@@ -77,6 +77,33 @@ extension Serial {
             try root.must("POST", "/data", #"{"device_id":"new","metrics":[{"type":"hours","value":3}]}"#)
             try node.expect("the new sensor serves") { try rows("/due").map { $0["device_id"] as? String } == ["new"] }
             #expect(try hours() == [24])
+
+            // The new sensor's alarm shows that the node has looked, and so has kept the count.
+            try root.must("PATCH", "/devices/new", #"{"calibration_due":"2020-01-01"}"#)
+            try node.expect("the node looks") { try dueAlarms().map { $0["device_id"] as? String } == ["new"] }
+            try root.must("DELETE", "/devices/old")
+            #expect(try hours() == [nil, 24])
+        }
+
+        @Test func aServiceThatCannotBeCountedSaysSo() throws {
+            try send("pump", "runtime", (0..<11).map { (now - (11 - $0) * Self.hour, Double($0) * 60) })
+            let service = #"{"service":{"every_hours":500},"serviced":\#(now - Self.day),"unit":"Minutes"}"#
+            try root.must("PATCH", "/devices/pump/metrics/runtime", service)
+            #expect(try hours() == [10])
+            try root.must("PATCH", "/devices/pump/metrics/runtime", #"{"unit":"kWh"}"#)
+            try root.must("PATCH", "/devices/pump/metrics/runtmie", service)
+            #expect(try rows("/due").map { $0["state"] as? String } == ["uncounted", "uncounted"])
+            try node.expect("both ring") { try dueAlarms().count == 2 }
+            try root.must("PATCH", "/devices/pump/metrics/runtime", #"{"unit":"min"}"#)
+            try node.expect("one is left") { try dueAlarms().map { $0["type"] as? String } == ["runtmie"] }
+        }
+
+        @Test func theWorkOfNestedPlacesAddsUp() throws {
+            try root.must("PATCH", "/devices/vat", #"{"place":"Hall/Line"}"#)
+            let ids = try rows("/places").map { "/places/\($0["id"] ?? "")" }
+            try root.must("PATCH", ids[0], #"{"work":[{"hours":"sat 0-12"}]}"#)
+            #expect(try root.ask("PATCH", ids[1], #"{"work":[{"hours":"sat 12-20"}]}"#).status == 409)
+            try root.must("PATCH", ids[1], #"{"work":[{"hours":"sat 13-20"}]}"#)
         }
 
         @Test func recurringWorkHoldsAlarmsBackAndStaysInTheLog() async throws {

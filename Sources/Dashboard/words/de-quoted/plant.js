@@ -32,6 +32,7 @@ export const plant = {
   "names, places, labels and units": "Namen, Orte, Merkmale und Einheiten",
   "roles by pattern": "Rollen nach Muster",
   "labels on one device": "Merkmale an einem Gerät",
+  "with the work of the places around it, {} would have over {} hours at a time or {} a week: shorten some": "mit den Arbeiten der umgebenden Orte hätte {} mehr als {} Stunden am Stück oder {} je Woche; kürzen Sie einige",
   "nodes of 0.3 know only the bounds of a limit: upgrade all nodes first": "Knoten der Version 0.3 kennen von einem Grenzwert nur die Grenzen; aktualisieren Sie zuerst alle Knoten",
   "nodes of 0.3 know no calendars: upgrade all nodes first": "Knoten der Version 0.3 kennen keine Kalender; aktualisieren Sie zuerst alle Knoten",
   "nodes of 0.3 know no rota: upgrade all nodes first": "Knoten der Version 0.3 kennen keinen Dienstplan; aktualisieren Sie zuerst alle Knoten",

@@ -38,6 +38,8 @@ export const due = {
   ", like that of {} other sensors": ", wie bei {} weiteren Sensoren",
   "has run {} of the {} hours until its service": "ist {} von {} Stunden bis zur Wartung gelaufen",
   "has run {} hours, and its service was due at {}": "ist {} Stunden gelaufen, und die Wartung war bei {} fällig",
+  "its running hours cannot be counted, because {} has no readings or no unit of time": "die Betriebsstunden lassen sich nicht zählen, weil {} keine Messwerte oder keine Zeiteinheit hat",
+  "not counted": "nicht gezählt",
   "every {} hours, counted while it is {}": "alle {} Stunden, gezählt bei {}",
   "every {} hours on this hour meter": "alle {} Stunden auf diesem Stundenzähler",
 };
