@@ -26,8 +26,7 @@ struct AlarmBook: Hashable, Sendable {
         let line = AlertLine(episode)
         takeLatePeak(of: episode, in: line, &step)
         var entries = lines[line]
-        // The episode is already fully reported. If it appears open, the source is lagging. If it ends later, late
-        // readings merged it with the next one, which takes that end and keeps its own id.
+        // A known episode seems open if its source lags. If it ends later, late readings have merged it with the next one.
         let isKnown = entries.contains { $0.knowsAll(of: episode) }
         if isKnown, episode.end == nil { return }
         let same = entries.indices.filter { entries[$0].isSame(episode) }
@@ -37,8 +36,9 @@ struct AlarmBook: Hashable, Sendable {
             let isNews =
                 source == .live || entries[last].touched < step.moment.advanced(byMicroseconds: -2 * limits.lookEvery)
             guard entries[last].alert.isVoid, episode.end == nil, isNews else { return }
-            let again = episode.with(id: episode.id.with(episode.peak.microseconds), end: nil)
-            return begin(Alert(again, fate: .unwanted), source, &step)
+            let ids = [episode.peak, step.time].map { episode.id.with($0.microseconds) }
+            let id = entries.contains { $0.episode.id == ids[0] } ? ids[1] : ids[0]
+            return begin(Alert(episode.with(id: id, end: nil), fate: .unwanted), source, &step)
         }
         var new = Alert(episode, fate: .unwanted)
         new.priority = priority
@@ -209,7 +209,9 @@ struct AlarmBook: Hashable, Sendable {
     /// Merges the unreported episode with this start into the alarm that it continues, if there is one.
     private mutating func resume(from start: Instant, in line: AlertLine, _ step: inout Step) -> Bool {
         let entries = lines[line]
-        let index = entries.firstIndex { $0.isUnsent && $0.episode.start == start }
+        // A silence that was cancelled has the start of the one that follows it.
+        let unsent = entries.indices.filter { entries[$0].isUnsent && entries[$0].episode.start == start }
+        let index = unsent.first { !entries[$0].alert.isVoid } ?? unsent.first
         guard limits.sameWithin > 0, let index else { return false }
         let all = entries.indices.filter { $0 != index && entries[$0].mayTake(entries[index], context, step) }
         guard let old = all.max(by: { entries[$0].alert.through < entries[$1].alert.through }) else { return false }

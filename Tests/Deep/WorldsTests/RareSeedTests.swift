@@ -55,6 +55,8 @@ import Testing
 
     @Test func aFaultThatOutlastsItsMuteWithoutASenderIsTold() { expectNoFinding(in: OracleWorld(seed: 1_520_352)) }
 
+    @Test func aMutedSilenceThatIsCancelledCanBeginAgain() { expectNoFinding(in: OracleWorld(seed: 1_534_820)) }
+
     @Test func aSecondSenderEndsOnlyTheOccurrenceThatItKnows() { expectNoFinding(in: OracleWorld(seed: 1_402_213)) }
 
     /// Most have a stepped clock and a crash, after which only an owner or a log knows the order of the readings.
