@@ -43,6 +43,9 @@ export function servicedButton(id, type, done) {
   return button("serviced", t("Serviced now"), () => attempt(note));
 }
 
+/** A metric without readings has no chart, and so no form. @param {string} id @param {string} type */
+export const removeServiceButton = (id, type) => button("remove-service", t("Remove"), () => attempt(() => names.setMetric(id, type, { service: null })));
+
 /** @param {string} id @param {string} type @param {() => void} close */
 export function serviceForm(id, type, close) {
   const { service, serviced } = names.upkeep(id, type);

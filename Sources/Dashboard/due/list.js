@@ -10,7 +10,7 @@ import { renew } from "../parts/arrange.js";
 import { element, say } from "../parts/dom.js";
 import { calendarDay, count, counted, isolated, when } from "../parts/format.js";
 import { t } from "../words/language.js";
-import { calibrationForm, servicedButton } from "./forms.js";
+import { calibrationForm, removeServiceButton, servicedButton } from "./forms.js";
 
 /**
  * @typedef {{what: string, state: string, device_id: string, device_name?: string, place?: string, calibrated?: string, due?: string, days_left?: number,
@@ -86,7 +86,7 @@ export class DueList {
     const [[word, priority], [due, past]] = [STATES[state] ?? [state, "none"], wordsOf(item)];
     const subject = this.#device ? [] : [element("a.where", { href: deviceAddress(id, { type }), dir: "auto", text: item.device_name ?? names.device(id) }), place && place !== this.place ? element("bdi.quiet", { text: place }) : null];
     const facts = element("p.setting-facts", {}, ...subject, element("span", { text: due }), element("span.quiet", { text: past }));
-    const act = what === "service" ? servicedButton(id, type) : button("calibrate", t("New dates"), () => this.#calibrate(id));
+    const act = what === "service" ? (state === "uncounted" ? removeServiceButton : servicedButton)(id, type) : button("calibrate", t("New dates"), () => this.#calibrate(id));
     act.setAttribute("aria-label", `${act.textContent}: ${names.distinct(id)}`);
     return element("li.setting", { data: { due: what, of: id, metric: type } }, element("span.priority", { text: word, data: { priority } }), facts, may("operate") ? act : null);
   }

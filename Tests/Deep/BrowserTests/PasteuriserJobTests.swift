@@ -60,6 +60,11 @@ extension Serial {
                 try await shift.click(".due button", saying: "Jetzt gewartet")
                 try await shift.see("Wartung: 0 von 2 Betriebsstunden", in: ".due")
                 try await shift.see(exactly: [], in: ".alarm[data-open=true]")
+
+                _ = try plant.ask("PATCH", "/devices/past/metrics/unsent", #"{"service":{"every_hours":9}}"#)
+                try await shift.see("die Betriebsstunden lassen sich nicht zählen", in: ".alarm[data-open=true]")
+                try await shift.click("[data-act=remove-service]")
+                try await shift.see(exactly: ["in der Frist"], in: ".due .priority")
             }
         }
 
