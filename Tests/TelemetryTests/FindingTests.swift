@@ -89,7 +89,11 @@ import Testing
     }
 
     @Test func everyKindHasPlainWords() {
-        #expect(Set(Self.forms.map(\.kind)) == Set(Finding.Kind.allCases))
+        // No reading is stored with this one, so it is never parsed from a reason.
+        let due = Finding.service(after: 460.5, of: 500)
+        let subject = Finding.Subject(metric: Metric(unchecked: "t"), value: 460, unit: "°C", what: .due)
+        #expect(due.text(about: subject) == "has run 460 of the 500 hours until its service")
+        #expect(Set(Self.forms.map(\.kind) + [due.kind]) == Set(Finding.Kind.allCases))
         for (reason, kind, expected) in Self.forms {
             #expect(Finding(parsing: reason).kind == kind, "\(reason)")
             #expect(Finding(parsing: reason).isOfSeries == reason.hasPrefix("nothing heard of this metric"))
