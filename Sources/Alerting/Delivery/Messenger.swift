@@ -26,6 +26,12 @@ struct Messenger: Hashable, Sendable {
 
     func hasHeard(_ series: Series, since: Moment) -> Bool { newest[series].map { $0.at >= since } == true }
 
+    /// Whether a limit has let go of a value that still holds. The next reading ends that fault in the live feed, which is no news.
+    func awaitsReading(after entry: AlertEntry) -> Bool {
+        guard let row = newest[entry.episode.series]?.row, let end = entry.episode.end else { return false }
+        return entry.episode.ending == .unwatched && row.verdict.result == .anomaly && row.time <= end
+    }
+
     mutating func forget(allBut book: AlarmBook) {
         let known = Set(book.lines.all.map(\.episode.id)).union(book.incidents.all.keys)
         let (writes, series) = (outbox.writes, Set(book.lines.keys.map(\.series)))

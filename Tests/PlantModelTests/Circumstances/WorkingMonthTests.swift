@@ -25,6 +25,11 @@ import Testing
     /// The heater is only unusual during the early turn, and breaks its limit after that.
     @Test func whoHasGoneOffDutyDoesNotHearThatItIsWorse() throws { #expect(try Self.live(days: 2, seed: 9_101) == []) }
 
+    /// The room sends only changes, and stays cold from the afternoon to the next morning.
+    @Test func theEndOfAFaultThatRanIntoTheNightRingsNoPhone() throws {
+        #expect(try Self.live(days: 2, seed: 9_112) == [])
+    }
+
     @Test func aLimitWithoutItsClausesIsFound() throws {
         let plain = WorkingMonth.limits.map { $0.with(LimitClauses(kind: $0.clauses.kind)) }
         #expect(try Self.live(days: 0, seed: 1, plain).contains { $0.contains("without a fault") })
