@@ -43,8 +43,14 @@ export function servicedButton(id, type, done) {
   return button("serviced", t("Serviced now"), () => attempt(note));
 }
 
-/** A metric without readings has no chart, and so no form. @param {string} id @param {string} type */
-export const removeServiceButton = (id, type) => button("remove-service", t("Remove"), () => attempt(() => names.setMetric(id, type, { service: null })));
+/**
+ * A metric without readings has no chart, and so no form.
+ * @param {string} id
+ * @param {string} type
+ */
+export function removeServiceButton(id, type) {
+  return button("remove-service", t("Remove"), () => attempt(() => names.setMetric(id, type, { service: null })));
+}
 
 /** @param {string} id @param {string} type @param {() => void} close */
 export function serviceForm(id, type, close) {
