@@ -150,7 +150,8 @@ function peers({ value = 0, expected = 0, side, peers: others = 0 }, measure) {
 
 /** @param {Finding} finding @param {Measure} measure @param {string[]} fallen */
 function split({ value = NaN, expected = NaN, peers: others = 0, apart = 0 }, measure, fallen) {
-  return t`its group has split: ${count(apart)} of ${count(apart + others)} are near ${measure.of(value)}, and the others near ${measure.of(expected)}` + (fallen.length > 0 ? t`; with it: ${fallen.map(isolated).join(", ")}` : "");
+  const more = apart - 1 - fallen.length;
+  return t`its group has split: ${count(apart)} of ${count(apart + others)} are near ${measure.of(value)}, and the others near ${measure.of(expected)}` + (fallen.length > 0 ? t`; with it: ${fallen.map(isolated).join(", ") + (more > 0 ? t` and ${count(more)} more` : "")}` : "");
 }
 
 /** @param {Finding & {overdue?: boolean}} finding */

@@ -31,7 +31,7 @@ struct PeerScale: Hashable, Sendable {
     }
 
     mutating func measure(_ members: [PeerMember]) {
-        func median(_ value: (PeerMember) -> Double) -> Double { members.map(value).sorted()[...].median }
+        func median(_ value: (PeerMember) -> Double) -> Double { members.map(value).median }
         (low, high) = (median(\.newest.usual.lowerBound), median(\.newest.usual.upperBound))
         width = median(\.width)
         (quantum, interval) = (median(\.newest.quantum), median(\.interval))
@@ -128,7 +128,7 @@ struct PeerBand: Hashable, Sendable {
     }
 }
 
-/// Both need sorted values.
+/// Both need sorted values. Unlike an array's `median` they neither copy nor sort, because each band asks several times.
 extension ArraySlice<Double> {
     /// Turns the median deviation of normal noise into its standard deviation.
     private static let deviationsPerMedian = 1.48

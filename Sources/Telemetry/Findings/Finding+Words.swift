@@ -89,11 +89,12 @@ extension Finding {
         case .peers: return peersWords(measure)
         case .split:
             let (part, all) = (say.count(Double(apart ?? 0)), say.count(Double(apart ?? 0) + Double(peers ?? 0)))
-            let fallen = ((group?.named.map(subject.deviceName) ?? []) + metrics.map(subject.metricName)).joined(
-                separator: ", ")
+            let named = (group?.named.map(subject.deviceName) ?? []) + metrics.map(subject.metricName)
+            let more = Double(apart ?? 0) - Double(named.count + 1)
+            let fallen = named.joined(separator: ", ") + (more > 0 ? say(" and \(say.count(more)) more") : "")
             return say(
                 "its group has split: \(part) of \(all) are near \(shown), and the others near \(measure.of(expected))")
-                + (fallen.isEmpty ? "" : say("; with it: \(fallen)"))
+                + (named.isEmpty ? "" : say("; with it: \(fallen)"))
         case .notANumber: return say("the device sent a value that is not a number")
         case .offLevel:
             let metric = metrics.first ?? subject.metric

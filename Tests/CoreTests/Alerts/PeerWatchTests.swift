@@ -101,6 +101,10 @@ import Upkeep
         let named = (alarm.finding.group?.named ?? []) + [alarm.series.device]
         // If only one is sound, those that report longest after it are compared without it.
         #expect(Set(named.map(\.text)).isSubset(of: (0..<down).map { "i\($0)" }) && named.count >= min(down, 8))
+        let subject = Finding.Subject(metric: alarm.series.metric, value: alarm.value, unit: nil, what: .peers)
+        let words = alarm.finding.text(about: subject)
+        let unnamed = (alarm.finding.apart ?? 0) - named.count
+        #expect((unnamed > 0) == (down == 11) && words.hasSuffix(" and \(unnamed) more") == (down == 11), "\(words)")
     }
 
     @Test func aCappedInverterStaysInAlarmWhileItsPeersAreBelowTheCap() {
@@ -171,7 +175,7 @@ import Upkeep
         bench.give(.compared([split], .family))
         bench.wait(5)
         let told = try #require(bench.records.flatMap(\.change.alerts).last)
-        #expect(told.episode.words(names: bench.core.names).hasSuffix("near 950; with it: near"))
+        #expect(told.episode.words(names: bench.core.names).hasSuffix("near 950; with it: near and 1 more"))
     }
 
     @Test func theCellsThatRoseKeepTheBlameAtEveryCharge() {
