@@ -130,8 +130,9 @@ package final class Node: Service, SourceNode {
             standing: standing, store: store, desk: desk, plantKeeper: plantKeeper, telling: telling,
             audience: drivers.audience, errands: drivers.errands, localCopy: drivers.localCopy)
         alarmList = AlarmList(
-            store: store, desk: desk, plantKeeper: plantKeeper, deliveries: deliveryRole, localClock: settings.wallClock
-        )
+            store: store, desk: desk, plantKeeper: plantKeeper, deliveries: deliveryRole,
+            owners: Comparisons(standing: standing, scoring: scoring, peers: peers, board: drivers.board),
+            localClock: settings.wallClock)
         actions = AlarmActions(store: store, desk: desk, plantKeeper: plantKeeper, scoring: scoring, peers: peers)
         copies = Copies(
             settings: settings, standing: standing, ingest: ingest, keeper: drivers.keeper, peers: peers,

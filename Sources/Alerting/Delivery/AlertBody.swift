@@ -1,3 +1,4 @@
+import Core
 package import Ports
 package import Telemetry
 
@@ -51,7 +52,8 @@ package enum AlertBody {
             json.member("url", publicURL.map { AlertLink.text(of: alert, isEnded: event.isEnd, under: $0) })
             json.member("flock", flock)
             json.member("node", node)
-            json.writeFinding(of: episode, names: names, in: language)
+            let standing = present.flatMap(episode.present)
+            json.writeFinding(of: episode, names: names, present: standing, in: language)
             // The code of a state whose word this node lacks would mean nothing to a reader.
             if let present, !StateWord.isCode(present.value) || device.metrics[metric]?.states[present.value] != nil {
                 json.key("present")
@@ -59,6 +61,7 @@ package enum AlertBody {
                     $0.member("timestamp", present.time.description)
                     $0.member("value", present.value)
                     $0.member("state", device.metrics[metric]?.states[present.value])
+                    if let standing { $0.writeFinding(of: standing, names: names, in: language) }
                 }
             }
             json.member("advice", event.isEnd ? nil : advice)

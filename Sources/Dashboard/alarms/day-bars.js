@@ -22,7 +22,8 @@ const DAY_MILLISECONDS = 86400000;
  * @param {Alarm} alarm
  */
 export function dayBars(alarm) {
-  const { days = [], finding } = alarm;
+  const { days = [] } = alarm;
+  const { finding } = alarm.present ?? alarm;
   if (!finding || days.length === 0) return [];
   const measure = new Measure(alarm, finding.rate);
   const written = (/** @type {DayFigure} */ one) => `${calendarDay(one.date)}: ${figureOf(finding.kind, one.value, measure)}`;

@@ -30,9 +30,14 @@ const KINDS = {
 /**
  * Says what is wrong: "18 °C warmer than usual: 24 °C, usually 3.5 to 6".
  * @param {Explained} alarm
+ * @returns {string}
  */
 export function explain(alarm) {
-  const { finding } = alarm;
+  const { finding, present } = alarm;
+  if (present) {
+    const worst = { ...alarm, present: undefined };
+    return explain({ ...worst, ...present, usual: undefined, usual_now: undefined }) + t`; earlier: ${explain(worst)}`;
+  }
   const measure = measureOf(alarm);
   if (!finding) return unknown(alarm, measure);
   const words = ofValue(finding, measure) ?? ofDiary(finding, measure) ?? ofDevice(finding, alarm);
@@ -48,7 +53,7 @@ export function explain(alarm) {
  */
 export function valueAndUsual(alarm) {
   const measure = measureOf(alarm);
-  return LEVELS.has(alarm.finding?.kind ?? "") && measure.offUsual() ? measure.figures() : explain(alarm);
+  return !alarm.present && LEVELS.has(alarm.finding?.kind ?? "") && measure.offUsual() ? measure.figures() : explain(alarm);
 }
 
 /** @param {string} id @param {MetricRow} row the newest reading of a metric */

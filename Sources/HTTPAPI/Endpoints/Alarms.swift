@@ -138,7 +138,15 @@ extension JSONWriter {
             json.array(episode.usual) { $0.write(usual: $1) }
             json.key("reason")
             json.value(episode.reason)
-            json.writeFinding(of: episode, names: names, usualNow: alarm.usualAtPeak)
+            json.writeFinding(of: episode, names: names, usualNow: alarm.usualAtPeak, present: alarm.present)
+            if let present = alarm.present {
+                json.key("present")
+                json.object {
+                    $0.member("timestamp", present.peak.description)
+                    $0.member("value", present.value)
+                    $0.writeFinding(of: present, names: names)
+                }
+            }
             json.writeDetails(of: alarm, at: now)
             if !alarm.parts.isEmpty {
                 json.key("parts")

@@ -10,10 +10,11 @@ struct AlarmList: AlarmListService {
     let desk: AlarmDesk
     let plantKeeper: PlantKeeper
     let deliveries: Deliveries
+    let owners: Comparisons
     let localClock: LocalClock
     private let clock = SystemClock()
 
-    /// Maximum number of alarms in one answer that get the range of their hour.
+    /// Maximum number of alarms in one answer that get the range of their hour, and what holds now.
     private static let detailedAlarmsMax = 200
 
     func alarms(
@@ -54,8 +55,21 @@ struct AlarmList: AlarmListService {
     }
 
     func detailed(_ alarms: [Alarm]) async -> [Alarm] {
+        let alarms = await withPresent(alarms)
         let detailed = await desk.members(at: clock.instant).added(to: desk.hasStore ? withRanges(alarms) : alarms)
         return (try? await deliveries.added(to: detailed)) ?? detailed
+    }
+
+    /// Only owners have the finding of a series' newest reading.
+    private func withPresent(_ alarms: [Alarm]) async -> [Alarm] {
+        var detailed = alarms
+        let active = Array(alarms.indices.lazy.filter { alarms[$0].restsOnVerdicts }.prefix(Self.detailedAlarmsMax))
+        let conditions = await owners.conditions(of: Set(active.map { alarms[$0].alert.episode.series }).sorted())
+        for index in active {
+            let episode = alarms[index].alert.episode
+            detailed[index].present = conditions.all[episode.series].flatMap { episode.present(by: $0.row.metric) }
+        }
+        return detailed
     }
 
     private func withRanges(_ alarms: [Alarm]) async -> [Alarm] {
@@ -68,7 +82,8 @@ struct AlarmList: AlarmListService {
         for index in ranged {
             let episode = alarms[index].alert.episode
             detailed[index].usualAtPeak = known[episode.series]?.range(atPeakOf: episode)
-            detailed[index].days = known[episode.series]?.days(behind: episode.finding) ?? []
+            let finding = (alarms[index].present ?? episode).finding
+            detailed[index].days = known[episode.series]?.days(behind: finding) ?? []
         }
         return detailed
     }
@@ -86,6 +101,9 @@ struct AlarmList: AlarmListService {
 }
 
 extension Alarm {
+    /// Whether the alarm is active because of its series' verdicts.
+    fileprivate var restsOnVerdicts: Bool { !isOver && alert.episode.kind == .anomaly && alert.episode.strand == .main }
+
     /// Whether the alarm is measured against the baseline of one series, and no acceptance has moved that since.
     fileprivate var hasOwnBaseline: Bool { !isAccepted && alert.what != .together && !alert.episode.usual.isEmpty }
 }

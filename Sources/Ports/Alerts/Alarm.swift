@@ -67,6 +67,8 @@ package struct Alarm: Hashable, Sendable {
     package var shelvings: [Shelving]?
     /// The revision. Increases when an operator changes the state, the priority or device count rises, or news comes.
     package var rev: Int64
+    /// What holds now, if the worst fault has passed. `AlarmListService.detailed` adds it.
+    @IndirectOptional package var present: AnomalyEpisode?
     /// The figure that a finding of the series' diary is about, day by day. It comes with the next two.
     package var days: [DayFigure] = []
     /// The usual range for the hour of the peak, and the devices of an incident. `AlarmListService.detailed` adds them.

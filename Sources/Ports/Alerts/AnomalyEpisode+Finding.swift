@@ -125,12 +125,15 @@ extension AnomalyEpisode {
 
 extension JSONWriter {
     /// Writes the members `finding` and, for a broken limit, `limit_since`.
+    /// - Parameter present: What holds now, if the episode's worst fault has passed. The text then begins with that.
     package mutating func writeFinding(
         of episode: AnomalyEpisode, names: NameCatalogue, usualNow: ClosedRange<Double>? = nil,
-        in language: Language = .english
+        present: AnomalyEpisode? = nil, in language: Language = .english
     ) {
+        let worst = episode.words(names: names, usualNow: usualNow, in: language)
+        let now = present?.words(names: names, in: language)
         key("finding")
-        write(episode.finding, text: episode.words(names: names, usualNow: usualNow, in: language))
+        write(episode.finding, text: now.map { $0 + Finding.text(earlier: worst, in: language) } ?? worst)
         member("limit_since", episode.limitBrokenSince?.description)
     }
 }

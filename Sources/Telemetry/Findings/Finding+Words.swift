@@ -112,6 +112,9 @@ extension Finding {
         }
     }
 
+    /// Follows the words for what holds now, with those for a graver fault that has passed.
+    package static func text(earlier words: String, in say: Language) -> String { say("; earlier: \(words)") }
+
     private func limitWords(_ measure: Measure) -> String {
         let say = measure.say
         let numbers = (bound.map { [$0] } ?? bounds).map(measure.of).joined(separator: say(" to "))

@@ -66,6 +66,7 @@ extension Language {
         "Sunday": "Sonntag",
         "its group has split: {} of {} are near {}, and the others near {}":
             "die Gruppe hat sich geteilt: {} von {} liegen bei {}, die anderen bei {}",
+        "; earlier: {}": "; zuvor: {}",
         "; with it: {}": "; mit ihm: {}",
         "the device sent a value that is not a number": "das Gerät hat einen Wert gesendet, der keine Zahl ist",
         "{} stays {} than usual": "{} bleibt {} als üblich",

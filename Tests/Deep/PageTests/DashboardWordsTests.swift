@@ -192,6 +192,8 @@ struct DashboardWordsTests {
         same(said(\#(found("nothing heard since its reading of 2024-03-05T21:07:00Z")), { start }), 'no readings since ' + format.when(time));
         same(said(\#(found("1200 devices fell silent together: a, b and 1198 more; 1 of 1200 are back, 1199 are missing"))), '1,200 devices fell silent together: a, b and 1,198 more; 1 of 1,200 is back');
         same(said(\#(found("2 devices became anomalous together: a, b"))), '2 devices showed unusual values together: a, b');
+        same(said({ kind: 'split', value: 0, expected: 950, peers: 1, apart: 6, device_ids: ['a', 'b'] }, { value: 0 }), 'its group has split: 6 of 7 are near 0 °C, and the others near 950 °C; with it: a, b and 3 more');
+        same(said(\#(found("24 is above the limit a of 8")), { present: { value: 7, finding: { kind: 'lasting' } } }), 'still unusual: 7 °C; earlier: 24 °C, above the limit of 8 °C');
         same(said({ kind: 'of_a_newer_node', text: 'its own words' }), 'its own words');
         same(['normal', 'learning', 'unscored', 'anomaly'].map(result => explainRow('d', { type: 'temperature', value: 9, finding: \#(found(spike)), result })), 'normal,still learning,not checked,warmer than usual at this hour: 9');
 

@@ -24,6 +24,7 @@ export const findings = {
   "its day runs {} early since {}": "der Tagesablauf beginnt seit {1} {0} früher",
   "its day runs {} late since {}": "der Tagesablauf beginnt seit {1} {0} später",
   "has been much {} for hours: about {}, usually {}": "ist seit Stunden viel {}: etwa {}, sonst {}",
+  "; earlier: {}": "; zuvor: {}",
   "; with it: {}": "; mit ihm: {}",
   "at night": "nachts",
   "in its quietest hour": "in der ruhigsten Stunde",
