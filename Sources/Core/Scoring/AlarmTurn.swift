@@ -13,11 +13,14 @@ struct AlarmTurn {
     private let last: (time: Instant, value: Double, verdict: Verdict)
     /// Why the alarm would end. The state can tell that only before it takes the reading.
     private let supposed: Ending
+    /// For how many microseconds a limit has been broken when the reading comes.
+    private let breachedFor: Int64
 
     /// - Returns: nil for history, which raises no alarm.
     init?(from state: SeriesState, of series: Series, by reading: SeriesState.Arrival, _ models: ModelRegistry) {
         guard let time = state.time, !state.verdict.isLate, !reading.isHistory else { return nil }
         (self.series, value, last) = (series, reading.value, (time, state.heldValue, state.verdict))
+        breachedFor = reading.time.microseconds(since: state.limits.since ?? time)
         supposed =
             if state.verdict.priority != nil {
                 Self.breaks(state, models.limits.limits(of: series), at: time, until: reading) ? .recovered : .unwatched
@@ -60,11 +63,20 @@ struct AlarmTurn {
 
     /// Whether a value that breaks no limit ends the alarm of one although the detector objects: the limit is gone, or the
     /// value is usual and its sensor may not send another soon.
-    func endsLimit(by value: Double, in state: SeriesState) -> Bool {
+    /// - Parameter learned: The detector's verdict on the reading.
+    func endsLimit(by value: Double, despite learned: Verdict, in state: SeriesState) -> Bool {
         guard last.verdict.priority != nil, !state.limits.isBreached else { return false }
         let isSoonBack = state.rhythm.isRegular && state.rhythm.interval < Self.nextReadingAwaitedFor
         return ending(by: value) == .unwatched
-            || (!isSoonBack && state.detector.usualValues.contains { $0.contains(value) })
+            || (!isSoonBack && !isOwnFault(learned) && state.detector.usualValues.contains { $0.contains(value) })
+    }
+
+    /// Whether the detector tells of a fault that the limit has only covered: a note of the diary, or an alarm from well
+    /// before the breach. A usual value does not end that.
+    private func isOwnFault(_ learned: Verdict) -> Bool {
+        guard let finding = learned.finding else { return false }
+        let lead = (finding.seconds ?? 0) * 1e6 - Double(breachedFor)
+        return DiaryNote.isNote(finding) || (finding.kind == .lasting && lead > Double(AnomalyEpisode.sameWithin))
     }
 
     /// Resets a detector that has learned a broken limit as usual. It would take the repair for a fault, and keep the

@@ -126,7 +126,7 @@ package struct SeriesState: Hashable, Sendable {
                 watched.faults.append(AnomalyEpisode(broken, in: series, measured.value, at: reading.time, verdict))
             }
         } else if turn?.unlearn(&detector, verdict, models) == true || verdict.result == .learning
-            || (verdict.result == .anomaly && turn?.endsLimit(by: measured.value, in: self) == true),
+            || (verdict.result == .anomaly && turn?.endsLimit(by: measured.value, despite: verdict, in: self) == true),
             let model = modelToEnd(of: series, models.limits)
         {
             // No model would return `normal`, so end the alarm here.

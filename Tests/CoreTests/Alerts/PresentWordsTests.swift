@@ -1,0 +1,18 @@
+import Core
+import Ports
+import Telemetry
+import Testing
+
+/// An alarm keeps its worst reading, and also says what holds now.
+struct PresentWordsTests {
+    @Test(arguments: [nil, 0] as [Int64?]) func aReminderTellsOfTheLeakThatOutlastsABurst(patience: Int64?) throws {
+        var site = StandingNoteTests.leakingMain(limitFor: patience)
+        let during = StandingNoteTests.pass([500, 500, 500, 500], &site)
+        #expect(during.contains { $0.has("occasion", #""reminder""#) })
+        #expect(!during.contains { $0.text.contains("; earlier: ") })
+        let reminder = try #require(StandingNoteTests.pass([9.2, 9.1, 9.3, 9.2], &site).last)
+        #expect(reminder.text.contains(/"text":"[^"]* since [^"]*; earlier: [^"]*500/), "\(reminder.text)")
+        #expect(reminder.text.contains(/"present":\{[^}]*"finding":\{"kind":"base_load"/))
+        #expect(site.alarm?.alert.episode.value == 500, "the record keeps the worst")
+    }
+}
