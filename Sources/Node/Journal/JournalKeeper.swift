@@ -105,7 +105,7 @@ struct JournalKeeper: JournalService {
         _ = try? await scoring.adopt(call)
         _ = await peers.ask(peers.owners, within: Self.adoptPatience) {
             let owner = try peers.scoring(of: $0)
-            do { return try await owner.adopt(call) } catch { return try await owner.adopt(call.withoutDiary) }
+            return try await call.send { try await owner.adopt($0) }
         }
     }
 

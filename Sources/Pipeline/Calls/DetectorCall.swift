@@ -12,15 +12,20 @@ package struct DetectorCall: Hashable, Sendable, WireValue {
     /// An owner of 0.3 also refuses a detector that has a diary.
     private var leavesDiaryOut = false
 
-    /// The call as an owner of 0.3 takes it.
-    package var withoutDiary: DetectorCall {
-        var call = self
-        call.leavesDiaryOut = true
-        return call
-    }
-
     package init(_ series: Series, _ detector: DetectorState, struck: ReadingChoice.Key? = nil) {
         (self.series, self.detector, self.struck) = (series, detector, struck)
+    }
+
+    /// Sends the call again without the diary if its owner cannot read it, which only one of 0.3 says. After any other
+    /// failure the first call may have run, and the second would take the diary away.
+    package func send<Reply>(by adopt: (DetectorCall) async throws -> Reply) async throws -> Reply {
+        do {
+            return try await adopt(self)
+        } catch ClusterActorError.malformedCall {
+            var older = self
+            older.leavesDiaryOut = true
+            return try await adopt(older)
+        }
     }
 
     package func encode(into writer: inout ByteWriter) throws(FormatError) {
