@@ -93,7 +93,7 @@ import Testing
             "IngestCore": 1_397,
             "MembershipCore": 820,
             "Scoring": 1_008,
-            "SeriesState": 885,
+            "SeriesState": 868,
             "SlotCore": 900,
             "World": 1_512,
         ])

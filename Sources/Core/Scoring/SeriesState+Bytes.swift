@@ -2,34 +2,14 @@ import Detection
 package import Ports
 package import Telemetry
 
-/// The encoding for the store and for hand-over: the detector state, then the rhythm, any limit breaches,
-/// states, trend, context and diary, and the device's panel if the series carries a validated one.
+/// The encoding for the store and for hand-over, which `SavedState` lays out.
 extension SeriesState {
     static let bytesMax =
         3 + 3 + DetectorState.encodedCountMax + 2 + Rhythm.encodedCountMax + 3 + LimitWatch.encodedCountMax
         + 3 + StateWatch.encodedCountMax + 3 + LimitForecast.encodedCountMax + 3 + ContextModel.encodedCountMax
         + 3 + LateFaults.encodedCountMax + 3 + UploadSpans.encodedCountMax + DevicePanel.encodedCountMax
 
-    var encoded: [UInt8] {
-        let (detector, diary) = detector.encodedApart()
-        var rest = panel?.encoded() ?? []
-        for (mark, part) in [
-            (SavedState.diaryMark, diary), (SavedState.uploadsMark, vigil?.review?.waiting.encoded() ?? []),
-            (SavedState.lateMark, vigil?.lateFaults.encoded() ?? []),
-            (SavedState.contextMark, context?.encoded() ?? []), (SavedState.trendMark, trend?.encoded() ?? []),
-            (SavedState.statesMark, states?.encoded() ?? []),
-            (SavedState.limitsMark, VigilMark.limits(of: self).encoded()),
-        ]
-        where !part.isEmpty {
-            rest = [mark, UInt8(part.count & 0xFF), UInt8(part.count >> 8)] + part + rest
-        }
-        if rhythm != Rhythm() {
-            let rhythm = rhythm.encoded()
-            rest = [SavedState.rhythmMark, UInt8(rhythm.count)] + rhythm + rest
-        }
-        let count = UInt16(detector.count)
-        return [SavedState.restMark, UInt8(count & 0xFF), UInt8(count >> 8)] + detector + rest
-    }
+    var encoded: [UInt8] { SavedState.encoded(self) }
 
     /// The row for the store. The state then counts as written.
     mutating func takeRow(of series: Series) -> LatestRow {
@@ -53,7 +33,7 @@ extension SeriesState {
     var encodedCountMax: Int {
         3 + 3 + detector.encodedCount + 2 + Rhythm.encodedCountMax + 3 + VigilMark.limits(of: self).encoded().count
             + (states == nil ? 0 : 3 + StateWatch.encodedCountMax)
-            + (hasTrend ? 3 + LimitForecast.encodedCountMax : 0)
+            + (hasTrend || panel?.watch != nil ? 3 + LimitForecast.encodedCountMax : 0)
             + (context.map { 3 + $0.encodedCount } ?? 0) + (vigil.map { 3 + $0.lateFaults.encoded().count } ?? 0)
             + (vigil?.review == nil ? 0 : 3 + UploadSpans.encodedCountMax)
             + (panel?.watch == nil ? 0 : DevicePanel.encodedCountMax)
