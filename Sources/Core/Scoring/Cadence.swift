@@ -8,6 +8,8 @@ struct Cadence: Hashable, Sendable {
     /// The first of the latest pauses that are alike, and their number.
     private var runPause: Int64 = 0
     private var runCount = 0
+    /// The last two pauses; 0 until this owner has seen them.
+    private var latest = SIMD2<Int64>.zero
 
     /// So many like pauses in a row show a cadence. An operand that is sent on change has shorter bursts.
     private static let runMin = 10
@@ -17,14 +19,18 @@ struct Cadence: Hashable, Sendable {
     /// Begins with what the saved state shows.
     init(_ rhythm: Rhythm) { pause = rhythm.isRegular && rhythm.interval > 0 ? rhythm.interval : nil }
 
-    private static func areAlike(_ one: Int64, _ other: Int64) -> Bool {
+    static func areAlike(_ one: Int64, _ other: Int64) -> Bool {
         Double(max(one, other)) <= Derivation.rarerTimes * Double(min(one, other))
     }
 
     /// Whether the operand usually comes again after about this pause.
     func keeps(_ other: Int64) -> Bool { pause.map { Self.areAlike($0, other) } == true }
 
+    /// Whether the operand has twice in a row stayed away for longer than this pause. One gap does not show that.
+    func isSlower(than other: Int64) -> Bool { Double(latest.min()) > Derivation.rarerTimes * Double(other) }
+
     mutating func take(_ new: Int64) {
+        latest = SIMD2(latest.y, new)
         (runPause, runCount) = Self.areAlike(runPause, new) ? (runPause, min(runCount + 1, Self.runMin)) : (new, 1)
         if runCount == Self.runMin {
             (pause, lapses) = (runPause, 0)

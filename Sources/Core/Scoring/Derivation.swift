@@ -5,7 +5,7 @@ package import Telemetry
 /// Computes the readings of derived metrics on their device's owner, which sees all operands (docs/develop/decisions/0055).
 package struct Derivation: Sendable {
     /// The newest reading of an operand.
-    fileprivate struct Operand: Hashable, Sendable {
+    struct Operand: Hashable, Sendable {
         var time: Instant
         var value: Double
         /// For how many microseconds it holds, and how many usually pass until the next; 0 if that is unknown.
@@ -23,6 +23,7 @@ package struct Derivation: Sendable {
     private struct Partners {
         var known: [Operand?]
         var runs: [LeadingOperands.Run]
+        var doubted: DoubtedRow?
         let stored: [[Instant: Double]]
         /// The time of the newest derived reading.
         var derivedAt: Instant
@@ -39,6 +40,11 @@ package struct Derivation: Sendable {
                 if operand.belongs(to: time, after: before, runs[place].cadence) { return point.value }
             }
             return nil
+        }
+
+        func mayFollow(_ place: Int, at time: Instant, after before: Operand?) -> Bool {
+            guard let before, stored[place][time] == nil else { return false }
+            return known[place]?.mayFollow(time, after: before, runs[place].cadence) == true
         }
 
         /// - Parameter isKept: Whether other operands may look for the reading later.
@@ -87,13 +93,13 @@ package struct Derivation: Sendable {
     private(set) var seams: [Series: DerivedSeam] = [:]
 
     /// Operands belong together if one comes within this part of its own pause after the others.
-    fileprivate static let togetherPart = 0.6
+    static let togetherPart = 0.6
     /// An operand comes less often than another if its interval is this many times as long.
     static let rarerTimes = 1.5
     /// One that comes this many times less often, and at no steady pace, reports only its changes.
-    fileprivate static let setPointTimes = 5.0
+    static let setPointTimes = 5.0
     /// Two intervals are alike if they differ by no more than this part of a pause. One lost message stays within it.
-    fileprivate static let alikePart = 0.15
+    static let alikePart = 0.15
 
     /// Call it before the call is scored.
     /// - Parameter newest: What the owner knows of a series.
@@ -124,7 +130,8 @@ package struct Derivation: Sendable {
         var (made, leading) = (Derivation(), LeadingOperands())
         let indices = call.indices { _ in true }
         made.derive(series, by: formula, from: (call, indices), names, StoredOperands(), &leading) { _ in nil }
-        return Set(made.results.map(\.reading.time))
+        let last = leading.take(formula.operands, of: series).doubted
+        return Set(made.results.map(\.reading.time) + [last?.reading.time].compactMap(\.self))
     }
 
     private mutating func derive(
@@ -139,8 +146,9 @@ package struct Derivation: Sendable {
         guard !arrivals.isEmpty, names.roles.role(of: series) != .dropped else { return }
         var states = operands.map { newest($0) ?? SeriesState() }
         for place in states.indices { states[place].rhythm.holding = names.roles.holding(of: operands[place]) }
+        let kept = leading.take(operands, of: series)
         var partners = Partners(
-            known: states.map(Operand.init), runs: leading.take(operands, of: series),
+            known: states.map(Operand.init), runs: kept.runs, doubted: kept.doubted,
             stored: operands.map { stored[$0] }, derivedAt: newest(series)?.time ?? .distantPast,
             isInherited: newest(series)?.isAwaited == true)
         for place in states.indices where partners.runs[place].cadence == nil {
@@ -156,7 +164,7 @@ package struct Derivation: Sendable {
                 partners.known[place]?.followRhythm(of: &states[place], hearing: index, of: call)
             }
         }
-        leading.keep(partners.runs, operands, of: series)
+        leading.keep(partners.runs, partners.doubted, operands, of: series)
         seams[series] = DerivedSeam(newest(series), before: results[first...].lazy.map(\.reading.time))
     }
 
@@ -180,6 +188,14 @@ package struct Derivation: Sendable {
         for (time, row) in Dictionary(grouping: arrivals, by: { call.times[$0.index] }).sorted(by: { $0.key < $1.key })
         {
             let own = Dictionary(row.map { ($0.place, call.values[$0.index]) }) { $1 }
+            let last = row.reduce(after) { max($0, $1.index) }
+            switch partners.doubted?.fate(whenRowComes: time, with: own.keys) {
+            case .holds:
+                after = last
+                release(from: &partners, after: after)
+            case .isVoid: partners.doubted = nil
+            case .waits, nil: break
+            }
             let before = own.keys.compactMap { partners.known[$0] }.max {
                 ($0.time, $0.pace, $0.interval) < ($1.time, $1.pace, $1.interval)
             }
@@ -188,6 +204,7 @@ package struct Derivation: Sendable {
                 own[$0] ?? partners.value(of: $0, at: time, after: before, isHistory: isHistory)
             }
             let values = found.compactMap(\.self)
+            let isDoubted = found.indices.contains { own[$0] == nil && partners.mayFollow($0, at: time, after: before) }
             let isReplacement =
                 time == partners.derivedAt && own.keys.contains { partners.known[$0]?.time ?? time < time }
             for (place, value) in own {
@@ -203,82 +220,28 @@ package struct Derivation: Sendable {
             }
             guard values.count == count, let value = result(values) else { continue }
             let reading = Reading(series: series, time: time, value: value)
-            after = row.reduce(after) { max($0, $1.index) }
+            after = last
+            if isDoubted, time > partners.derivedAt, let before {
+                partners.doubted = DoubtedRow(
+                    reading: reading, isHistory: isHistory, places: Set(own.keys),
+                    pause: time.microseconds(since: before.time))
+                continue
+            }
             results.append(Result(reading: reading, isHistory: isHistory, after: after, isReplacement: isReplacement))
             partners.derivedAt = max(partners.derivedAt, time)
         }
+        // No reading need follow an import.
+        if partners.doubted?.isHistory == true { release(from: &partners, after: after) }
         let reached = partners.reached
         for place in partners.runs.indices { partners.runs[place].forget(until: reached) }
     }
-}
 
-extension Derivation.Operand {
-    fileprivate init?(_ state: SeriesState) {
-        guard let time = state.time, !state.hasVigil || state.vigil?.struckAt != time else { return nil }
-        self.init(time: time, value: state.value)
-        uploadedPace = state.detector.learnedInterval ?? (state.detector.knowsErrors ? 0 : .max)
-        takeRhythm(of: state)
-    }
-
-    private mutating func takeRhythm(of state: SeriesState) {
-        (holdsFor, interval) = (state.silentAfter, state.rhythm.usualInterval)
-        pace = max(state.rhythm.interval, state.rhythm.imported)
-        (isRegular, holding) = (state.rhythm.isRegular, state.rhythm.holding)
-    }
-
-    /// Learns from a live reading's pause, as the slot will.
-    /// - Parameter state: A copy of the operand's state.
-    fileprivate mutating func followRhythm(of state: inout SeriesState, hearing index: Int, of call: ScoreCall) {
-        let arrival = SeriesState.Arrival(
-            time: call.times[index], value: call.values[index], receivedAt: call.receivedAt[index])
-        state.hear(arrival, state.heardAt)
-        if state.time ?? .distantPast < arrival.time {
-            state.time = arrival.time
-            // A verdict on history would hide the next pause too.
-            state.amend(.learning)
-        }
-        takeRhythm(of: state)
-    }
-
-    fileprivate func isRarer(than other: Self) -> Bool { Double(pace) > Derivation.rarerTimes * Double(other.pace) }
-
-    /// Whether it goes with another operand's reading. It does if it has just come, or if it comes less often and still
-    /// holds. Otherwise its next reading is about to follow.
-    /// - Parameter before: The other operand's reading before.
-    fileprivate func belongs(to other: Instant, after before: Self?, _ cadence: Cadence?) -> Bool {
-        let age = other.microseconds(since: time)
-        if age > 0, reportsChanges(beside: before, at: other) { return true }
-        guard age <= holdsFor, let before, before.time < other else {
-            return age == 0 || (before == nil && (0...holdsFor).contains(age))
-        }
-        let pause = Double(other.microseconds(since: before.time))
-        if age > 0, Double(interval) > Derivation.rarerTimes * pause, !keepsStep(with: before, at: other, cadence) {
-            return true
-        }
-        // A reading that is further ahead belongs to a later row, however long the pause was.
-        return Double(abs(age)) < Derivation.togetherPart * (interval > 0 ? min(pause, Double(interval)) : pause)
-    }
-
-    /// Whether it is like a set-point, whose value holds while its device reports others. It has then missed their last row.
-    private func reportsChanges(beside before: Self?, at other: Instant) -> Bool {
-        if holding == .untilChange { return true }
-        guard holding == nil || other.microseconds(since: time) <= holdsFor, let before, before.time < other else {
-            return false
-        }
-        let pause = other.microseconds(since: before.time)
-        let (own, theirs) = pace == 0 ? (uploadedPace, pause) : (isRegular ? 0 : pace, before.pace)
-        return Double(own) > Derivation.setPointTimes * Double(theirs)
-            && Double(before.time.microseconds(since: time)) > Derivation.togetherPart * Double(pause)
-    }
-
-    /// Whether it came with the other operand's reading before, and comes as often. Operands that are sent on change
-    /// can do both by chance, so it needs a cadence, or the two must be steady or share their longest pause.
-    private func keepsStep(with before: Self, at other: Instant, _ cadence: Cadence?) -> Bool {
-        let pause = Double(other.microseconds(since: before.time))
-        func isSmall(_ difference: Double) -> Bool { abs(difference) <= Derivation.alikePart * pause }
-        guard abs(Double(time.microseconds(since: before.time))) < Derivation.togetherPart * pause else { return false }
-        if cadence?.keeps(other.microseconds(since: before.time)) == true { return true }
-        return isSmall(Double(pace - before.pace))
-            && (isSmall(Double(pace) - pause) || isSmall(Double(interval - before.interval)))
+    /// Gives out the doubted row, unless its readings were taken back or another owner has gone on since.
+    private mutating func release(from partners: inout Partners, after: Int) {
+        guard let row = partners.doubted.take(), row.reading.time > partners.derivedAt,
+            row.places.allSatisfy({ partners.known[$0]?.time == row.reading.time })
+        else { return }
+        results.append(Result(reading: row.reading, isHistory: row.isHistory, after: after, isReplacement: false))
+        partners.derivedAt = row.reading.time
     }
 }

@@ -1,7 +1,7 @@
 import Telemetry
 
 /// The live readings by which a formula's operands are ahead of its slowest one. That one finds its partners here, so its
-/// rows need no store. It also keeps each operand's `Cadence`.
+/// rows need no store. It also keeps each operand's `Cadence`, and each formula's `DoubtedRow`.
 package struct LeadingOperands: Sendable {
     typealias Point = (time: Instant, value: Double)
 
@@ -48,23 +48,23 @@ package struct LeadingOperands: Sendable {
     /// Beyond this number all are forgotten, also those of formulas and devices that have gone.
     private static let pointsMax = 1_000_000
 
-    private var formulas: [Series: (operands: [Series], runs: [Run])] = [:]
+    private var formulas: [Series: (operands: [Series], runs: [Run], doubted: DoubtedRow?)] = [:]
     private var count = 0
 
     package init() {}
 
     /// - Returns: One run for each operand. Pass them to `keep` afterwards.
-    mutating func take(_ operands: [Series], of series: Series) -> [Run] {
+    mutating func take(_ operands: [Series], of series: Series) -> (runs: [Run], doubted: DoubtedRow?) {
         let kept = formulas.removeValue(forKey: series)
         count -= Self.size(of: kept?.runs ?? [])
-        guard let kept, kept.operands == operands else { return operands.map { _ in Run() } }
-        return kept.runs
+        guard let kept, kept.operands == operands else { return (operands.map { _ in Run() }, nil) }
+        return (kept.runs, kept.doubted)
     }
 
-    mutating func keep(_ runs: [Run], _ operands: [Series], of series: Series) {
+    mutating func keep(_ runs: [Run], _ doubted: DoubtedRow?, _ operands: [Series], of series: Series) {
         let size = Self.size(of: runs)
         if count + size > Self.pointsMax { self = Self() }
-        (formulas[series], count) = ((operands, runs), count + size)
+        (formulas[series], count) = ((operands, runs, doubted), count + size)
     }
 
     private static func size(of runs: [Run]) -> Int { runs.reduce(runs.count) { $0 + $1.points.count } }

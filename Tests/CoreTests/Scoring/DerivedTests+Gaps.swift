@@ -17,6 +17,17 @@ extension DerivedTests {
         #expect([27..<30, 37..<40, 47..<80].joined().filter { sums[$0] != [Double(2 * $0)] } == [])
     }
 
+    @Test(
+        arguments: [
+            ([20..<40], 30), ([20..<40], 43), ([3..<20], nil), ([7..<9], nil),
+            ([20..<26, 30..<36, 40..<46, 50..<56, 60..<66, 70..<76], nil),
+        ] as [([Range<Int>], Int?)], [0, 10_000] as [Int64])
+    func noRowAfterAReturnHasAFormerValue(life: (gaps: [Range<Int>], restart: Int?), apart: Int64) throws {
+        func isAway(_ row: Int) -> Bool { life.gaps.contains { $0.contains(row) } }
+        let sums = try sums(rows: 110, apart: apart, restart: life.restart) { isAway($0) ? ["a"] : ["a", "b"] }
+        #expect(sums.indices.filter { !isAway($0) && !isAway($0 - 1) && sums[$0] != [Double(2 * $0)] } == [])
+    }
+
     @Test func anOperandThatSlowsDownForGoodHolds() throws {
         let sums = try sums(rows: 90) { $0 < 30 || $0 % 4 == 0 ? ["a", "b"] : ["a"] }
         #expect((48..<90).filter { !sums[$0].contains(Double($0 + $0 / 4 * 4)) } == [])

@@ -115,10 +115,12 @@ struct DerivedTests {
     }
 
     /// Sends each reading in a message of its own, with the number of its row as its value. A row takes two seconds.
+    /// - Parameter restart: The row before which the owner loses all that it does not save.
     /// - Returns: The sums of each row.
-    func sums(rows: Int, apart: Int64 = 10_000, names: (Int) -> [String]) throws -> [[Double]] {
+    func sums(rows: Int, apart: Int64 = 10_000, restart: Int? = nil, names: (Int) -> [String]) throws -> [[Double]] {
         var bench = try Bench()
         for row in 0..<rows {
+            if row == restart { bench.leading = LeadingOperands() }
             let start = Instant(microseconds: Int64(row + 1) * 2_000_000)
             for (place, name) in zip(Int64(0)..., names(row)) {
                 let time = start.advanced(byMicroseconds: place * apart)
