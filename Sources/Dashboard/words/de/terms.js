@@ -35,6 +35,7 @@ export const terms = {
   "in the digest": "in der Übersicht",
   "for the digest, because the device's other metrics do not confirm it": "für die tägliche Übersicht, weil ihn die anderen Messgrößen des Geräts nicht bestätigen",
   "until it has lasted 1 d, because the device's other metrics do not confirm it": "bis er einen Tag anhält, weil ihn die anderen Messgrößen des Geräts nicht bestätigen",
+  "until it has lasted 5 d, because the device's other metrics do not confirm it": "bis er fünf Tage anhält, weil ihn die anderen Messgrößen des Geräts nicht bestätigen",
   "disk": "Datenträger",
   "member": "Knoten",
   "broker": "Broker",
