@@ -35,8 +35,8 @@ extension Serial {
             return (rows ?? []).filter { $0["what"] as? String != "silence" }
         }
 
-        private func kinds(of device: String) throws -> [String?] {
-            try findings("/anomalies?device_id=\(device)&from=\(midnight - 4 * Self.day)").map {
+        private func kinds(of device: String, from day: Int = -4) throws -> [String?] {
+            try findings("/anomalies?device_id=\(device)&from=\(midnight + day * Self.day)").map {
                 ($0["finding"] as? [String: Any])?["kind"] as? String
             }
         }
@@ -49,7 +49,7 @@ extension Serial {
             try send("main", "flow", readings(-3..<0, every: 900, water))
             var alarm: [String: Any] = [:]
             try node.expect("the leak and its days") {
-                alarm = try findings("/alarms").first { $0["days"] != nil } ?? [:]
+                alarm = try findings("/alarms").first { $0["what"] as? String == "drift" } ?? [:]
                 return (alarm["days"] as? [Any])?.count == 19
             }
             let text = (alarm["finding"] as? [String: Any])?["text"] as? String
@@ -60,8 +60,24 @@ extension Serial {
             #expect(try root.ask("GET", "/latest?all=true").text.contains(#""result":"normal""#))
         }
 
+        @Test func theListTellsOfTheLeakThatOutlastsABurst() throws {
+            func water(_ day: Int, _ second: Int) -> Double { (second < 5 * Self.hour ? 2 : 30) + (day < -4 ? 0 : 4) }
+            try send("main", "flow", readings(-20..<0, every: 900, water))
+            try node.expect("the leak") { try findings("/alarms").contains { $0["what"] as? String == "drift" } }
+            try send("main", "flow", [(midnight - 600, 500), (midnight - 300, 500), (midnight, 6)])
+            var alarm: [String: Any] = [:]
+            try node.expect("the burst, and the leak after it") {
+                alarm = try findings("/alarms").first { $0["present"] != nil } ?? [:]
+                return alarm["value"] as? Double == 500 && alarm["days"] != nil
+            }
+            let text = (alarm["finding"] as? [String: Any])?["text"] as? String
+            #expect(text?.contains(/^higher at night since .*; earlier: .*500/) == true, "\(alarm)")
+        }
+
         @Test func aHolidayIsNoFault() throws {
-            let dates = (-3 ... -1).map {
+            // Weekends have a timetable of their own, so the closed day is always a Wednesday. The epoch was a Thursday.
+            let closed = -2 - (midnight / Self.day - 1) % 7
+            let dates = (closed - 1...closed + 1).map {
                 "\"\(Date(timeIntervalSince1970: Double(midnight + $0 * Self.day)).ISO8601Format().prefix(10))\""
             }
             for (device, place) in [("open", "Shop"), ("closed", "Office")] {
@@ -72,11 +88,11 @@ extension Serial {
             for device in ["open", "closed"] {
                 try send(
                     device, "power",
-                    readings(-30..<0, every: 900) { day, second in
-                        day != -2 && (7..<17).contains(second / Self.hour) ? 15 : 2
+                    readings(closed - 28..<closed + 2, every: 900) { day, second in
+                        day != closed && (7..<17).contains(second / Self.hour) ? 15 : 2
                     })
             }
-            #expect(try !kinds(of: "open").isEmpty && kinds(of: "closed").isEmpty)
+            #expect(try !kinds(of: "open", from: closed - 2).isEmpty && kinds(of: "closed", from: closed - 2).isEmpty)
         }
 
         @Test func trainingTeachesTheForestTheCyclesOfAllFreezers() throws {
