@@ -50,7 +50,7 @@ extension SetupBook {
         // A node of 0.3 would send nothing at all to a receiver with a rule that it does not know.
         let collects = !hasOlderNodes && receivers.showsDigest(at: address)
         var rules = rules ?? old?.rules ?? (collects ? [ReceiverEntry.digestRule] : [])
-        guard !hasOlderNodes || !rules.contains(where: Self.isDigestRule) || rules == old?.rules else {
+        guard !hasOlderNodes || !rules.contains(where: ReceiverEntry.isDigestRule) || rules == old?.rules else {
             throw .conflict("nodes of 0.3 cannot keep slight alarms for the digest: upgrade all nodes first")
         }
         let owner = old?.person.flatMap(setup.index(ofPerson:)).map { setup.people[$0] }
@@ -63,10 +63,6 @@ extension SetupBook {
             person: old?.person)
         if let index { setup.receivers[index] = new } else { setup.receivers.append(new) }
         return "\(index == nil ? "added" : "changed") the receiver \(name)"
-    }
-
-    private static func isDigestRule(_ text: String) -> Bool {
-        text.split(whereSeparator: \.isWhitespace).joined(separator: " ") == ReceiverEntry.digestRule
     }
 
     package func removeReceiver(_ name: String, by author: String) async throws(SetupError) {

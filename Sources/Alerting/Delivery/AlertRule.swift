@@ -67,7 +67,7 @@ package struct AlertRule: Hashable, Sendable, CustomStringConvertible {
 
     private static func condition(_ words: ArraySlice<Substring>) -> Condition? {
         if words == ["nothing"] { return .priorities([]) }
-        if words.joined(separator: " ") == ReceiverEntry.digestRule { return .lowInDigest }
+        if ReceiverEntry.isDigestRule(words.joined(separator: " ")) { return .lowInDigest }
         if words == ["repeat", "never"] { return .repeats(nil) }
         if let kind = words.first.flatMap({ Bulletin.Kind(rawValue: String($0)) }) {
             if words.dropFirst() == ["never"] { return .sends(kind, at: []) }

@@ -11,6 +11,10 @@ package struct ReceiverEntry: Hashable, Sendable, CustomReflectable {
     /// The rule that keeps slight alarms for the digest. A new receiver that people read has it by default.
     package static let digestRule = "low in digest"
 
+    package static func isDigestRule(_ text: String) -> Bool {
+        text.split(whereSeparator: \.isWhitespace).joined(separator: " ") == digestRule
+    }
+
     package init(name: String, address: String, rules: [String]) {
         (self.name, self.address, self.rules) = (name, address, rules)
     }
