@@ -126,7 +126,7 @@ final class Admission {
         let (turns, now) = (
             minutes + [first + WeekHours.minutesPerWeek], WeekHours.minute(of: time, on: settings.clock)
         )
-        guard zip(turns, turns.dropFirst()).allSatisfy({ $1 - $0 <= Bulletin.digestMinutesApartMax }),
+        guard zip(turns, turns.dropFirst()).allSatisfy({ $1 - $0 <= CollectedDigest.minutesApartMax }),
             let next = turns.first(where: { $0 > now })
         else { return nil }
         let whole = time.advanced(byMicroseconds: -(time.microseconds % 60_000_000))

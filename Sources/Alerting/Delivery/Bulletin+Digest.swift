@@ -12,7 +12,7 @@ extension Bulletin {
     package func digestQuery(_ settings: AlertSettings) -> AlarmQuery {
         AlarmQuery(
             from: time.advanced(byMicroseconds: -Self.digestReach), to: time,
-            kind: collects(settings) ? nil : .anomaly, limit: Self.alarmsMax)
+            kind: settings.ruleIndex[target].lowInDigest == nil ? .anomaly : nil, limit: Self.alarmsMax)
     }
 
     /// The alarms that only a lack of confirmation has kept from this receiver.
@@ -34,6 +34,14 @@ extension Bulletin {
     /// The id under which all receivers' digests mark an occurrence of an alarm.
     package static func markID(of id: AlertID, through: Instant) -> AlertID {
         id.with(Kind.digest.rawValue).with(through.microseconds)
+    }
+
+    /// The key of the digest that has set a mark, unless the receiver's times have changed since.
+    package static func digest(of mark: AlertDelivery, _ settings: AlertSettings) -> AlertDelivery.Key? {
+        guard let target = settings.targets.first(where: { $0.id == mark.key.target }) else { return nil }
+        return times(of: .digest, for: target, settings, until: mark.created, days: lateDaysMax).first.map {
+            Bulletin(kind: .digest, target: target, time: $0).key
+        }
     }
 
     package func mark(of alert: Alert) -> AlertDelivery.Key { mark(of: alert, .start) }

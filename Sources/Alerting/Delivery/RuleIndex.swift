@@ -15,7 +15,7 @@ struct RuleIndex: Hashable, Sendable {
         init(_ all: [AlertRule]) {
             (self.all, hasHours, hasWait) = (all, all.contains { $0.hours != .always }, all.contains { $0.isWait })
             lowInDigest = all.first { $0.condition == .lowInDigest }
-            digestMinutes = lowInDigest == nil ? [] : Bulletin.digestMinutes(under: all)
+            digestMinutes = lowInDigest == nil ? [] : CollectedDigest.minutes(under: all)
         }
     }
 

@@ -23,12 +23,12 @@ struct BulletinWriter {
         case .digest:
             let alarms = try await store.alarms(bulletin.digestQuery(settings))
             let untold = bulletin.untold(among: alarms, settings, names: names, at: now)
-            if bulletin.collects(settings) {
+            if let collected = CollectedDigest(bulletin, settings, names: names, at: now) {
                 let shelvings = try await desk.shelvings(at: now, in: plantKeeper)
                 let pauses = Pauses(mutes: plantKeeper.plant.mutes(upTo: now), shelvings: shelvings)
-                let all = untold + bulletin.kept(among: alarms, settings, names: names, pauses: pauses, at: now)
+                let all = untold + collected.kept(among: alarms, pauses: pauses)
                 let rows = try await store.deliveries(of: all.flatMap { [$0.id, bulletin.mark(of: $0).alert] })
-                return bulletin.digest(collecting: all, stored: rows, settings, names: names, at: now)
+                return collected.deliveries(of: all, stored: rows)
             }
             let marks = try await stored(untold.map { bulletin.mark(of: $0) })
             return bulletin.digest(

@@ -43,8 +43,8 @@ import Testing
         let bulletin = try #require(Bulletin.due(settings, at: now).first)
         stored.removeAll { now.microseconds(since: $0.created) > AlertRetention.deliveriesKept }
         let found = alarms.filter { $0.alert.episode.end ?? now >= bulletin.digestQuery(settings).from }
-        let kept = bulletin.kept(among: found, settings, names: names, pauses: pauses, at: now)
-        let made = bulletin.digest(collecting: kept, stored: stored, settings, names: names, at: now)
+        let collected = try #require(CollectedDigest(bulletin, settings, names: names, at: now))
+        let made = collected.deliveries(of: collected.kept(among: found, pauses: pauses), stored: stored)
         stored += made
         return String(decoding: made.flatMap(\.body), as: UTF8.self)
     }
