@@ -115,6 +115,8 @@ package struct AlertLimits: Hashable, Sendable {
 
     /// Maximum number of tracked episodes. The oldest ended ones are evicted first, then the oldest open ones.
     package var entriesMax = 40_000
+    /// Maximum number of ended alarms that are kept beyond those, in case a source repeats one.
+    package var bygoneMax = 2_000
     /// Maximum number of ends without a recovery that are kept for one series. A backlog can bring several at once.
     package var endingsMax = 32
     /// Maximum number of pending deliveries. On overflow the oldest of the lowest priority are abandoned.

@@ -9,6 +9,7 @@ struct AlarmBook: Hashable, Sendable {
     var context: AlarmContext
     private(set) var lines = AlarmLines()
     private(set) var incidents = IncidentBook()
+    private(set) var bygone = BygoneAlarms()
     private var stored = StoredAlerts()
 
     init(_ context: AlarmContext) { self.context = context }
@@ -18,10 +19,19 @@ struct AlarmBook: Hashable, Sendable {
 
     // MARK: What sources report
 
+    /// Brings back the dropped alarm of an episode, which is then known to have ended. Call it before judging the episode.
+    mutating func recall(_ episode: AnomalyEpisode) {
+        guard let entry = bygone.take(for: episode),
+            !lines[AlertLine(episode)].contains(where: { $0.episode.id == entry.episode.id })
+        else { return }
+        lines.putBack(entry)
+    }
+
     mutating func hear(
         _ episode: AnomalyEpisode, _ source: EpisodeSource, priority: AlarmPriority = .low, _ step: inout Step
     ) {
         guard episode.kind != .fleet else { return }
+        recall(episode)
         let line = AlertLine(episode)
         takeLatePeak(of: episode, in: line, &step)
         var entries = lines[line]
@@ -271,9 +281,10 @@ struct AlarmBook: Hashable, Sendable {
     /// Drops what ended too long ago for a poll to return it. The ends in the `closing` lines have yet to be told.
     mutating func forgetOver(closing: Set<AlertLine>, unless isNeeded: (AlertEntry) -> Bool, _ step: Step) {
         let old = step.moment.advanced(byMicroseconds: -2 * limits.lookBack - limits.sameWithin)
-        lines.keep { [parts, pauses = context.pauses, incidents] in
+        let dropped = lines.keep { [parts, pauses = context.pauses, incidents] in
             !$0.isOver || $0.touched >= old || parts.awaitsLeader($0, closing: closing) || pauses.owes($0)
                 || incidents.isPolled($0) || isNeeded($0)
         }
+        bygone.note(dropped, limits)
     }
 }

@@ -46,11 +46,19 @@ struct AlarmLines: Hashable, Sendable {
         for position in self[line].indices where !entry.isRestored {
             if lines[line]?[position].swing(to: entry.alert) == true { step.store(self[line, position]) }
         }
-        lines[line, default: []].append(entry)
+        insert(entry, at: self[line].count)
+        if count > limits.entriesMax { evict(limits, &step) }
+    }
+
+    /// Adds an entry that is older than the others of its line.
+    mutating func putBack(_ entry: AlertEntry) { insert(entry, at: 0) }
+
+    private mutating func insert(_ entry: AlertEntry, at position: Int) {
+        let line = AlertLine(entry.episode)
+        lines[line, default: []].insert(entry, at: position)
         count += 1
         if !line.strand.isInReadings { reported[line.strand, default: []].insert(line) }
         index(entry, in: line)
-        if count > limits.entriesMax { evict(limits, &step) }
     }
 
     private mutating func index(_ entry: AlertEntry, in line: AlertLine) {
@@ -75,10 +83,13 @@ struct AlarmLines: Hashable, Sendable {
         step.changes.append(.evicted(gone))
     }
 
-    mutating func keep(_ isKept: (AlertEntry) -> Bool) {
+    /// - Returns: The other entries.
+    @discardableResult mutating func keep(_ isKept: (AlertEntry) -> Bool) -> [AlertEntry] {
+        var dropped: [AlertEntry] = []
         for (line, entries) in lines {
             let kept = entries.filter(isKept)
             guard kept.count < entries.count else { continue }
+            dropped += entries.filter { !isKept($0) }
             lines[line] = kept.isEmpty ? nil : kept
             count -= entries.count - kept.count
             guard kept.isEmpty else { continue }
@@ -90,6 +101,7 @@ struct AlarmLines: Hashable, Sendable {
         }
         endings = endings.filter { lines[$0.key] != nil }
         proven = proven.filter { lines[$0.key] != nil }
+        return dropped
     }
 
     mutating func note(ending turn: AnomalyEpisode, _ limits: AlertLimits) {

@@ -36,6 +36,7 @@ struct ConditionIntake {
     }
 
     private func take(standing new: Alert, wordsEvery: Int64, _ book: inout AlarmBook, _ step: inout Step) {
+        book.recall(new.episode)
         let line = AlertLine(new.episode)
         let entries = Array(book.lines[line].enumerated())
         guard entries.contains(where: { !$0.element.isOver }) else {

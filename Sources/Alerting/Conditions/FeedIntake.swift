@@ -9,6 +9,7 @@ import Telemetry
 /// a fault of a watched series lasts now (docs/develop/decisions/0042).
 enum FeedIntake {
     static func take(_ episode: AnomalyEpisode, _ book: inout AlarmBook, _ step: inout Step) {
+        book.recall(episode)
         let line = AlertLine(episode)
         let entries = book.lines[line]
         let open = entries.last { !$0.isOver && !$0.episode.isOnOtherSide(of: episode) }

@@ -13,7 +13,7 @@ struct Messenger: Hashable, Sendable {
     init(_ outbox: Outbox) { self.outbox = outbox }
 
     mutating func forget(allBut book: AlarmBook) {
-        let known = Set(book.lines.all.map(\.episode.id)).union(book.incidents.all.keys)
+        let known = Set(book.lines.all.map(\.episode.id)).union(book.incidents.all.keys).union(book.bygone.ids)
         let writes = outbox.writes
         outbox.forget { !known.contains($0) && !writes.has($0) }
         newest.forget(allBut: Set(book.lines.keys.map(\.series)))
