@@ -97,6 +97,22 @@ struct LimitWatch: Hashable, Sendable {
         return gravest
     }
 
+    /// Passes a reported breach on to a new limit that finds the same fault, so that a swap is like an edit and no news.
+    /// - Parameter verdict: That on `value`.
+    mutating func passOn(_ verdict: Verdict, of value: Double, to limits: [AlarmLimit]) {
+        guard isBreached, let told = verdict.finding, told.limitID != nil,
+            let breach = breaches.first(where: { one in
+                one.isTold && (one.limit == told.limitID || !limits.contains { $0.id == one.limit })
+            })
+        else { return }
+        for limit in limits where limit.priority == told.priority && !limit.holds(value) {
+            guard !(breaches + (dormant?.breaches ?? [])).contains(where: { $0.limit == limit.id }),
+                case let own = limit.finding(value), own.bound == told.bound, own.phrase == told.phrase
+            else { continue }
+            breaches.append(Breach(limit: limit.id, since: breach.since, isTold: true, isAbove: limit.isAbove(value)))
+        }
+    }
+
     /// Cuts a breach down to the time for which its limit has applied without a rest.
     /// - Returns: false if nothing is left of it.
     private mutating func confine(

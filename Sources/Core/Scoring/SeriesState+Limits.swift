@@ -81,6 +81,7 @@ extension SeriesState {
         if !known.isEmpty { followTrend(reading, known) }
         if !known.isEmpty, !reading.isHistory { suspectGap(before: reading) }
         guard !known.isEmpty || limits.isBeyond else { return nil }
+        limits.passOn(verdict, of: held, to: known)
         let before = limits
         var broken = limits.take(reading.value, at: reading.time, until: reading.time, known, usual: usual)
         // History raises no alarm, so what it broke is news with the first live reading.
@@ -173,6 +174,7 @@ extension SeriesState {
             byMicroseconds: waited < Self.backlogGrace ? 0 : heldFor)
         let (before, value) = (limits, heldValue(after: waited))
         var watched = Watched()
+        limits.passOn(verdict, of: value, to: known)
         let broken = limits.take(value, at: time, until: until, known, usual: usual, isTimer: true)
         // A saved verdict has no finding.
         if isAwaited, let broken, verdict.result == .anomaly, verdict.model == broken.limit.model,
