@@ -72,7 +72,7 @@ import Testing
         ),
         (
             "daily peak at 18:00: 40 instead of 70 since 2027-01-04", .routine,
-            "reached only 40 °C around 18:00 on Monday (2027-01-04), usually 70 °C"
+            "reached only 40 °C in the hour from 18:00 on Monday (2027-01-04), usually 70 °C"
         ),
         (
             "mean of a day without its course: 2 instead of 7 since 2027-01-04", .timetable,

@@ -60,7 +60,8 @@ enum DiaryText {
             let (long, usual) = (say.duration(seconds: value), say.duration(seconds: before))
             return say("runs for \(long) at a time since \(since), usually for \(usual)")
         case .routine:
-            return say("reached only \(now) around \(clock(finding.hour ?? 0)) on \(since), usually \(usually)")
+            return say(
+                "reached only \(now) in the hour from \(clock(finding.hour ?? 0)) on \(since), usually \(usually)")
         case .timetable:
             // Only an amount that is used says whether there was more work or less.
             guard !measure.isTemperature, abs(value - before) > plainPart * abs(before) else {

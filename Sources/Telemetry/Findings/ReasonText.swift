@@ -16,12 +16,13 @@ package enum ReasonText {
     static let deletedSuffix = "; its readings are deleted"
     static let retiredSuffix = "; the device is retired"
 
-    /// Keeps three decimals below 1, two below 10, one below 1000, and none above.
+    /// Keeps three decimals below 1, two below 10, one below 1000, and none above. Below 0.001 it keeps three digits.
     /// - Returns: nil unless the value is finite.
     package static func rounded(_ value: Double) -> Double? {
         let size = abs(value)
-        guard size >= 0.001, size < 1e15 else { return value.isFinite ? value + 0 : nil }
-        let scale: Double = size < 1 ? 1000 : size < 10 ? 100 : size < 1000 ? 10 : 1
+        guard size >= 1e-15, size < 1e15 else { return value.isFinite ? value + 0 : nil }
+        var scale: Double = size < 1 ? 1000 : size < 10 ? 100 : size < 1000 ? 10 : 1
+        while size < 0.001, size * scale < 100 { scale *= 10 }
         return (value * scale).rounded() / scale
     }
 
