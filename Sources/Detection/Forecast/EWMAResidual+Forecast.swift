@@ -11,21 +11,26 @@ extension EWMAResidual {
 
     /// Widens the forecast after a gap. A random walk's uncertainty grows with the square root of the missed readings,
     /// and the level's grows like that of the walk for which its gain is optimal.
-    func forecast(at time: Instant, typical: Double) -> Forecast {
+    @inline(__always) func forecast(at time: Instant, typical: Double) -> Forecast {
         var missed = 0.0
         if interval > 0, time > lastTime {
             let intervals = Double(time.microseconds(since: lastTime)) / Double(interval)
             missed = intervals < Self.gapFrom ? 0 : min(intervals, Self.gapMax)
         }
-        let aged = Self.levelGain * Self.levelGain * missed
+        var deviations = SIMD3(Double(levelDeviation), Double(stepDeviation), Double(slowDeviation))
+        if missed > 0 {
+            deviations.x *= (1 + Self.levelGain * Self.levelGain * missed).squareRoot()
+            deviations.y *= (1 + missed).squareRoot()
+        }
+        // With only one reading, the metric's typical deviation is all that is known.
+        if readings < 2 { deviations = .zero }
+        let least = readings >= 2 ? deviationMin(typical: typical) : typical > 0 ? 2 * typical : .infinity
         return Forecast(
-            level: level + Double(trend),
-            levelDeviation: widened(Double(levelDeviation) * (1 + aged).squareRoot(), typical: typical),
-            stepDeviation: widened(Double(stepDeviation) * (1 + missed).squareRoot(), typical: typical),
-            slowDeviation: widened(Double(slowDeviation), typical: typical))
+            level: level + Double(trend), levelDeviation: max(deviations.x, least),
+            stepDeviation: max(deviations.y, least), slowDeviation: max(deviations.z, least))
     }
 
-    func residual(of value: Double, from forecast: Forecast) -> Residual {
+    @inline(__always) func residual(of value: Double, from forecast: Forecast) -> Residual {
         guard readings > 0 else { return .none }
         let (center, deviation) = quick(forecast)
         let slowDeviation = forecast.slowDeviation * (1 + Self.smallSample / Double(readings))
@@ -64,13 +69,11 @@ extension EWMAResidual {
         )
     }
 
-    /// Applies a floor to a deviation, based on the sensor's resolution and plausible noise. With only one reading,
-    /// falls back on the metric's typical deviation.
-    private func widened(_ deviation: Double, typical: Double) -> Double {
-        guard readings >= 2 else { return typical > 0 ? 2 * typical : .infinity }
-        return max(
-            deviation, resolution.step / 2, typical * Self.quietMinOfTypical,
-            Double(slowDeviation) * Self.quietMinOfSlow, abs(last) * Self.relativeMin)
+    /// The floor of all deviations, from the sensor's resolution and plausible noise. `max` of four would make an array.
+    private func deviationMin(typical: Double) -> Double {
+        max(
+            max(resolution.step / 2, typical * Self.quietMinOfTypical),
+            max(Double(slowDeviation) * Self.quietMinOfSlow, abs(last) * Self.relativeMin))
     }
 
     /// `error / deviation` within ±`deviationsMax`; 0/0 is 0: nothing moved, and nothing was expected to.

@@ -69,7 +69,7 @@ struct Extremes: Hashable, Sendable {
         set { records[record.rawValue] = Float(EWMAResidual.bounded(newValue)) }
     }
 
-    mutating func take(_ other: Extremes) {
+    @inline(__always) mutating func take(_ other: Extremes) {
         (held, peaks) = (held.union(other.held), peaks.union(other.peaks))
         records.replace(with: other.records, where: other.records .> records)
     }

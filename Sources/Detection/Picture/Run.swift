@@ -10,7 +10,7 @@ struct Run: Hashable, Sendable {
     static let shortest: Seconds = 30 * .minute
 
     /// - Returns: The length of the run that this reading ends, or 0.
-    mutating func take(continues: Bool, after pause: Seconds) -> Seconds {
+    @inline(__always) mutating func take(continues: Bool, after pause: Seconds) -> Seconds {
         length += pause
         readings = min(readings, .max - 1) + 1
         guard !continues else { return 0 }

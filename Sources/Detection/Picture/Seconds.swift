@@ -13,6 +13,8 @@ extension Seconds {
 }
 
 extension Instant {
-    /// Never negative.
-    func seconds(since earlier: Instant) -> Seconds { max(0, Double(microseconds(since: earlier)) * 1e-6) }
+    /// Never negative. A double holds the microseconds of 285 years exactly.
+    @inline(__always) func seconds(since earlier: Instant) -> Seconds {
+        max(0, (Double(microseconds) - Double(earlier.microseconds)) * 1e-6)
+    }
 }
