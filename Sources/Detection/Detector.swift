@@ -37,34 +37,6 @@ package struct Detector: Hashable, Sendable {
         id: ModelID(name: "untrained", version: 1), world: MetricBaseline(values: [], steps: []), familiarity: nil,
         readingsCount: 0)
 
-    /// A score and, above the alarm threshold, its reason.
-    package struct Assessment: Hashable, Sendable {
-        /// From 0 to 1, with the alarm threshold at 0.5. Higher is more anomalous.
-        package internal(set) var score: Double
-        /// nil for normal readings.
-        package internal(set) var reason: AnomalyReason?
-        /// The ranges that were usual before the alarm; empty for normal readings, and while the series is new.
-        package internal(set) var usual: [ClosedRange<Double>] = []
-        /// The series is a counter: the reason and the ranges are about its rise per hour.
-        package internal(set) var isOfRate = false
-        /// Whether an alarm is active and this reading is still far out of range.
-        var isStillFar = false
-        /// The value is a sensor's error and no measurement.
-        package internal(set) var isError = false
-
-        package var finding: Finding? {
-            guard var finding = reason?.finding else { return nil }
-            finding.mark(isRate: isOfRate, isStillFar: isStillFar)
-            finding.add(usual: usual)
-            return finding
-        }
-
-        package init(score: Double, reason: AnomalyReason?) {
-            self.score = score
-            self.reason = reason
-        }
-    }
-
     // MARK: The verdict
 
     /// Scores a reading and updates the state, unless the reading is not newer than the last one.
@@ -75,16 +47,25 @@ package struct Detector: Hashable, Sendable {
         -> Assessment
     {
         guard value.isFinite else { return Self.notFinite }
-        var found =
-            if state.hasSeen(time) {
-                late(EWMAResidual.bounded(value), at: time, &state)
-            } else if let error = state.takeError(value, at: time, isInvalid: isInvalid) {
-                error.reason == nil ? keepingAlarm(at: time, &state) : error
-            } else {
-                judge(EWMAResidual.bounded(value), at: time, &state)
-            }
+        if state.hasSeen(time) {
+            return completed(late(EWMAResidual.bounded(value), at: time, &state), at: time, &state)
+        }
+        if let error = state.takeError(value, at: time, isInvalid: isInvalid) {
+            return completed(error.reason == nil ? keepingAlarm(at: time, &state) : error, at: time, &state)
+        }
+        return judge(EWMAResidual.bounded(value), at: time, &state)
+    }
+
+    /// Adds what the diary has to tell, and what is usual.
+    @inline(never) private func completed(_ assessment: Assessment, at time: Instant, _ state: inout DetectorState)
+        -> Assessment
+    {
+        var found = assessment
         if state.diary.asksForest { state.diary.consult(cycles) }
-        if found.reason == nil, state.diary.hasNote { state.tellNote(at: time, &found) }
+        let (local, isNewest) = (time.advanced(byMicroseconds: state.offset), time >= state.lastTime)
+        if found.reason == nil, let (note, raw) = state.diary.tell(at: local, isNewest: isNewest) {
+            (found.score, found.reason) = (Self.score(raw: raw), .noted(note))
+        }
         guard found.reason != nil else { return found }
         found.isOfRate = state.counter.isKnown && !found.isError
         if !state.picture.isNew { found.usual = state.usual }
@@ -99,14 +80,29 @@ package struct Detector: Hashable, Sendable {
     }
 
     private func judge(_ reading: Double, at time: Instant, _ state: inout DetectorState) -> Assessment {
-        guard var seen = state.follow(reading, at: time) else { return lasting(at: time, &state) }
-        if state.changeSetPoint() { return Self.usual }
-        if state.hasAlarm { return goOn(seen, &state) }
-        (seen.deviations, seen.surprise) = forecastError(of: state.picture.value, at: time, &state)
-        guard let evidence = Rules.check(seen, state.picture, state.rules), !state.mayBeMeter(despite: evidence) else {
-            state.picture.learn(seen)
-            return Assessment(score: Self.score(raw: min(seen.surprise, Self.quietMax)), reason: nil)
+        guard var seen = state.follow(reading, at: time) else {
+            return completed(lasting(at: time, &state), at: time, &state)
         }
+        if state.changeSetPoint() { return completed(Self.usual, at: time, &state) }
+        if state.hasAlarm { return completed(goOn(seen, &state), at: time, &state) }
+        (seen.deviations, seen.surprise) = forecastError(of: state.picture.value, at: time, &state)
+        if let evidence = Rules.check(seen, state.picture, state.rules), !state.mayBeMeter(despite: evidence) {
+            return completed(begin(evidence, seen, &state), at: time, &state)
+        }
+        state.picture.learn(seen)
+        let score = Self.score(raw: min(seen.surprise, Self.quietMax))
+        // Nearly all readings return here, which saves two copies of the assessment.
+        guard state.diary.hasNote || state.diary.asksForest else { return Assessment(score: score, reason: nil) }
+        return completed(Assessment(score: score, reason: nil), at: time, &state)
+    }
+
+    /// Opens an alarm.
+    @inline(never) private func begin(
+        _ evidence: Evidence, _ seen: SeriesPicture.Observation, _ state: inout DetectorState
+    )
+        -> Assessment
+    {
+        let time = state.picture.time
         if evidence.hasCrept { state.picture.memory.dropCreep() }
         var alarm = OpenAlarm(evidence, seen, state.picture)
         if evidence.cause == .early, evidence.ratio < NewSeriesLeap.sureFrom, !state.recurrence.includes(time) {
@@ -128,7 +124,7 @@ package struct Detector: Hashable, Sendable {
     }
 
     /// Scores a reading during an alarm. The rules go on looking, and a graver fault takes the alarm over.
-    private func goOn(_ seen: SeriesPicture.Observation, _ state: inout DetectorState) -> Assessment {
+    @inline(never) private func goOn(_ seen: SeriesPicture.Observation, _ state: inout DetectorState) -> Assessment {
         let time = state.picture.time
         state.continueAlarm(seen)
         if state.picture.isNew || state.alarm == nil { _ = forecastError(of: state.picture.value, at: time, &state) }

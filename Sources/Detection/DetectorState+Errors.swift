@@ -41,12 +41,3 @@ extension DetectorState {
             && !setPoints.ranges.contains { $0.contains(value) }
     }
 }
-
-extension Detector.Assessment {
-    /// The assessment of a sensor's error.
-    package static func error(score: Double = 0, reason: AnomalyReason? = nil) -> Self {
-        var found = Self(score: score, reason: reason)
-        found.isError = true
-        return found
-    }
-}

@@ -26,10 +26,12 @@ package struct DetectorState: Hashable, Sendable {
     var lastMeasurement = 0.0
 
     /// The node's settings, which are set before each reading and not stored. Local time is `offset` microseconds ahead
-    /// of UTC. An alarm that is not far is learned after `acceptAfter` microseconds; never if that is nil.
+    /// of UTC. An alarm that is not far is learned after `acceptAfter` microseconds; never if that is negative.
     private(set) var offset: Int64 = 0
-    private(set) var acceptAfter: Int64? = acceptAfterUsual
+    private var acceptAfter = acceptAfterUsual
     package static let acceptAfterUsual: Int64 = 7 * 86_400_000_000
+
+    @inline(__always) var patience: Seconds? { acceptAfter < 0 ? nil : Double(acceptAfter) * 1e-6 }
 
     /// Creates the state of a series without readings.
     package init() {}
@@ -73,12 +75,12 @@ package struct DetectorState: Hashable, Sendable {
     }
 
     package mutating func use(_ offset: Int64, acceptAfter: Int64? = acceptAfterUsual, rules: RuleSet = .all) {
-        (self.offset, self.acceptAfter, self.rules) = (offset, acceptAfter, rules)
+        (self.offset, self.acceptAfter, self.rules) = (offset, acceptAfter ?? -1, rules)
     }
 
     /// Brings the picture up to date with a measurement: its value, or its rate if the series is a counter.
     /// - Returns: nil if no new rate is available yet.
-    mutating func follow(_ reading: Double, at time: Instant) -> SeriesPicture.Observation? {
+    @inline(__always) mutating func follow(_ reading: Double, at time: Instant) -> SeriesPicture.Observation? {
         resolution.refine(with: reading)
         lastMeasurement = reading
         var value = reading
@@ -100,11 +102,13 @@ package struct DetectorState: Hashable, Sendable {
         case .changed:
             (residual, reach, picture, setPoints) = (EWMAResidual(), SpikeReach(), SeriesPicture(), SetPoints())
             (alarm, acceptance, recurrence, diary) = (nil, nil, Recurrence(), Diary())
+            // A counter is known by its rises, so the next is no rare value.
+            if counter.isKnown { picture.contact.expect(since: time) }
             return nil
         }
         var seen = picture.follow(value, at: time, offset: offset)
         keepDiary(held.value, for: held.pause, until: time)
-        (seen.isHoliday, seen.shift) = (diary.isHoliday, diary.shift)
+        (seen.isHoliday, seen.shift, seen.spike) = (diary.isHoliday, diary.shift, diary.take(step: seen.step))
         if seen.drift != nil { seen.baseDistance = diary.pages?.base.distance }
         return seen
     }
@@ -113,8 +117,24 @@ package struct DetectorState: Hashable, Sendable {
         let entry = Diary.Entry(
             value: EWMAResidual.bounded(value), pause: pause, isMean: counter.isKnown,
             local: time.advanced(byMicroseconds: offset), isAlarmed: hasAlarm)
-        let (patience, rules) = (acceptAfter, rules)
-        diary.take(entry, picture, Diary.Terms(patience: patience.map { Double($0) * 1e-6 }, rules: rules))
+        guard let length = diary.take(entry, interval: picture.interval, mean: picture.mean) else { return }
+        turnDiary(entry, length: length)
+    }
+
+    @inline(never) private mutating func turnDiary(_ entry: Diary.Entry, length: Seconds) {
+        let terms = Diary.Terms(patience: patience, rules: rules, tick: counter.isKnown ? resolution.step : nil)
+        diary.turn(entry, length: length, picture, terms)
+    }
+
+    /// Asks once a day whether the series' place is closed. Such a day is no fault, and teaches no timetable.
+    /// - Parameter isHoliday: Gets the local time.
+    @inline(__always) package mutating func askCalendar(_ isHoliday: (Instant) -> Bool) {
+        if diary.asksCalendar { diary.mark(holiday: isHoliday(lastTime.advanced(byMicroseconds: offset))) }
+    }
+
+    /// The figure behind a finding of the diary on each of the last days, the oldest first. Empty for other findings.
+    package func days(behind finding: Finding) -> [(date: String, value: Double)] {
+        diary.pages?.figures(behind: finding.kind) ?? []
     }
 
     /// Learns from a reading that no detector judges, so that the series is warm when one does.

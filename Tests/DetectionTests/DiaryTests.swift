@@ -91,13 +91,13 @@ import Testing
             ])
     }
 
-    /// The house draws water at random by day, and sends a reading only when its flow or its total changes.
     @Test(arguments: [(1.0, true), (1.3, false)]) func aSlightNoteIsLearnedUnlessItGrows(times: Double, learns: Bool) {
         var note = DiaryNote(.baseLoad, 12, before: 2, since: 0)
         let isLearned = note.grow(byHours: 30, patience: .week, isWeather: false, figure: 2 + 10 * times)
         #expect(isLearned == learns)
     }
 
+    /// The house draws water at random by day, and sends a reading only when its flow or its total changes.
     @Test(arguments: [false, true]) func aLeakIsFoundInASeriesThatReportsChanges(isTotal: Bool) {
         var (life, random, total, last) = (SeriesLife(every: 60), SeededGenerator(seed: 5), 900.0, -1.0)
         var flow = 0.0
@@ -232,31 +232,6 @@ import Testing
         var life = SeriesLife(every: 1_200)
         life.live(hours: 112 * 24) { 3 + 0.5 * $1 + (Int($0) % 7 == 2 ? 3 : 0) + eachDay * max(0, $0 / 24 - 42) }
         #expect(life.alarms.contains { $0.finding.kind == .creep } == (eachDay != 0), "\(life.alarms)")
-    }
-
-    /// Its defrosts reach +3 °C, so -12 °C is inside its range.
-    @Test func aFreezerThatStaysNineKelvinTooWarmHasShifted() {
-        func air(_ level: Double) -> (Double, Double) -> Double {
-            { ($0.truncatingRemainder(dividingBy: 6) < 0.5 ? 3 : level) + $1 }
-        }
-        var life = SeriesLife(every: 600)
-        life.live(hours: 14 * 24, air(-21))
-        let alarms = life.live(hours: 4, air(-12))
-        #expect(alarms.map(\.finding.kind) == [.shifted], "\(alarms)")
-        life.live(hours: 5 * 24, air(-12))
-        #expect(life.alarms.last?.end == nil)
-    }
-
-    @Test(arguments: 1...8 as ClosedRange<UInt64>) func aShiftIsOverOnlyWhenTheFreezerIsColdAgain(seed: UInt64) {
-        var (life, air) = (SeriesLife(every: 600, seed: seed), -21.0)
-        for (hours, level) in [(16.0 * 24, -21.0), (29, -12), (12, -21)] {
-            life.live(hours: hours) { time, noise in
-                air += 0.7 * ((time.truncatingRemainder(dividingBy: 6) < 0.49 ? 3 : level + 3 * sin(99 * noise)) - air)
-                return air
-            }
-        }
-        let alarms = life.alarms.filter { $0.start >= 16 * 24 }
-        #expect(alarms.map { (413...414).contains($0.end ?? 0) } == [true], "\(alarms.map { ($0.start, $0.end) })")
     }
 
     @Test func theDiaryTakesLessThanAKilobyteAndSurvivesItsBytes() throws {

@@ -45,7 +45,7 @@ extension DetectorState {
             let least = isSure ? Self.learnedInRange : Self.learnedEarly
             return length >= max(least, picture.memory.age)
         }
-        guard let patience = acceptAfter.map({ Double($0) * 1e-6 }) else { return false }
+        guard let patience else { return false }
         let soon = min(patience, Self.learnedInRange)
         if picture.memory.age < .week, hasRested(before: alarm) { return length >= soon }
         guard !alarm.isKept else { return false }
@@ -60,9 +60,10 @@ extension DetectorState {
         let days = alarm.cause == .drift ? 2.0 : 1
         if alarm.inRange >= days * soon, !hangs { return true }
         let calm = min(alarm.unchanged, alarm.notFar)
-        // Weather and seasons take a series that wanders a little beyond its range all the time.
-        let isWeather = alarm.cause == .off && diary.pages?.base.wanders == true
-        return (length >= patience && calm >= soon) || (isWeather && calm >= 2 * soon)
+        // Weather and seasons take a series that wanders beyond its range all the time, and it need not come back.
+        guard picture.wanders, alarm.cause != .stuck else { return length >= patience && calm >= soon }
+        let isFar = alarm.cause == .far && alarm.notFar < soon
+        return length >= (isFar ? patience : min(patience, 2 * soon)) && alarm.unchanged >= days * soon
     }
 
     /// Whether a series has begun to work. Its range so far was that of a machine at rest.
@@ -137,7 +138,7 @@ extension DetectorState {
         // A few readings underestimate the spread, so make the new range as wide as the old one.
         let room = max(0, picture.usual.width - alarm.band.width) / 2
         let level = ClosedRange(between: alarm.band.low - room, alarm.band.high + room)
-        let isSteady = 2 * alarm.inBand.length >= picture.time.seconds(since: alarm.start)
+        let isSteady = 2 * alarm.inBand.length >= picture.time.seconds(since: alarm.start) && !picture.wanders
         if isSteady, alarm.cause != .early, !level.overlaps(picture.usual.range) { return move(to: level) }
         var shown = hasResumed(in: alarm) ? resumed(after: alarm) : alarm.shown
         shown.held.take(picture.value)

@@ -54,6 +54,8 @@ struct OpenAlarm: Hashable, Sendable {
     private static let changesMin: UInt8 = 3
     /// The series is back when this part of its distance is left.
     private static let leftPart = 0.5
+    /// After this time, only a move of the series ends its alarm.
+    private static let unmovedFrom: Seconds = 2 * .hour
     /// A step back of this part of the largest usual step ends the alarm inside the range.
     private static let stepPart = 1.1
     /// Tolerance at the edges of the range, as a part of W.
@@ -89,7 +91,8 @@ struct OpenAlarm: Hashable, Sendable {
     mutating func turn(to evidence: Evidence, _ picture: borrowing SeriesPicture) {
         (cause, direction, returns, wasOut) = (evidence.cause, evidence.direction < 0 ? -1 : 1, 0, true)
         let away = cause == .drift ? abs(evidence.direction) : rise(of: picture.value, picture)
-        line = cause == .stuck ? picture.value : Self.leftPart * away
+        let backAt = evidence.backAt.map { rise(of: $0, picture) } ?? Self.leftPart * away
+        line = cause == .stuck ? picture.value : backAt
         distance = max(0, picture.usual.distance(of: picture.value))
         let own = min(
             Detector.score(raw: min(evidence.ratio, EWMAResidual.deviationsMax) + Detector.newsRaw), Self.firstScoreMax)
@@ -138,15 +141,20 @@ struct OpenAlarm: Hashable, Sendable {
         } else if abs(seen.step) > max(Self.stepPart * picture.memory.all[.jump], line) {
             returns = seen.step * direction < 0 ? 1 : 0
         }
-        // A shift goes on through the hours of the defrosts, for which its values are usual.
-        let isShifted = cause == .far && returns == 0 && Shift.check(seen, picture) != nil
-        let isOut = isShifted || isOut(value, picture) || (isOutside && cause != .early && cause != .stay)
+        let isOut = isOut(value, picture) || isUnmoved(picture) || (isOutside && cause != .early && cause != .stay)
         _ = back.take(continues: !isOut && !wasOut, after: seen.elapsed)
         // An anomaly after such a pause would be a new alarm, which takes new evidence.
         if !isOut, cause != .drift, picture.interval >= Self.slowFrom {
             back.extend(readings: Self.backFor.readings, length: seen.elapsed)
         }
         wasOut = isOut
+    }
+
+    /// Whether the series has stayed for hours where the fault took it. It has then not come back, even in an hour for
+    /// which its value is usual, as that of a stopped office is at night.
+    private func isUnmoved(_ picture: borrowing SeriesPicture) -> Bool {
+        cause == .off && returns == 0 && shown.held.width < Self.leftPart * line
+            && picture.time.seconds(since: start) > Self.unmovedFrom
     }
 
     private mutating func countChanges(_ seen: SeriesPicture.Observation, _ picture: borrowing SeriesPicture) {

@@ -4,8 +4,6 @@ struct BaseLoad: Hashable, Sendable {
     private var creep = SlowCreep()
     /// The usual size of a day's mean.
     private var scale: Float = 0
-    /// Whether the base load moves from day to day, as with the weather.
-    private(set) var wanders = false
     /// A level has been learned, which left few days. They may be part of a season's slope.
     private var hasAdopted = false
     /// A day's mean has been negative. The series is then no meter, and its mean says little about its size.
@@ -18,6 +16,8 @@ struct BaseLoad: Hashable, Sendable {
     private static let quietHours = 3
     /// Three days must be off, each by this part of the mean.
     private static let meanPart = 0.09
+    /// A counter that pauses for more hours than this has no leak.
+    private static let pauseHours = 12.0
     /// A signed series must also be off by this multiple of its day's swing.
     private static let swingTimes = 2.0
     private static let test = FigureTest(deviations: 2, floor: 0, days: 3, total: 11)
@@ -27,8 +27,6 @@ struct BaseLoad: Hashable, Sendable {
     private static let stepPart = 0.8
     /// A step of so many deviations is grave, however small.
     private static let graveDeviations = 15.0
-    /// A base load wanders if its deviation exceeds this part of W.
-    private static let wanderPart = 0.06
     /// A day is a wave if its swing is at least this part of its range.
     private static let wavePart = 0.18
     private static let scaleGain = 0.07
@@ -42,7 +40,7 @@ struct BaseLoad: Hashable, Sendable {
     ///   - passed: The days since the last one.
     ///   - hasCourse: The series keeps a timetable.
     mutating func take(_ day: DiaryDay, after passed: Int, hasCourse: Bool) -> [DiaryNote?] {
-        days.add(day.hours.min(), after: passed)
+        days.add(day.flows.min(), after: passed)
         defer { learnScale(day) }
         return [
             judgeStep(day),
@@ -63,10 +61,11 @@ struct BaseLoad: Hashable, Sendable {
             _ = days.judge(nil, by: nil)
             return nil
         }
-        wanders = usual.deviation > Self.wanderPart * day.width
         var test = Self.test
         let swing = isSigned ? Self.swingTimes * day.swing : 0
-        test.floor = max(Self.meanPart * Double(scale), swing, 2 * day.quantum)
+        // Below one rise an hour, the pauses between a counter's rises measure its flow, and must halve.
+        let finest = day.tick.map { min(2 * $0, max(usual.median, $0 / Self.pauseHours)) } ?? 2 * day.quantum
+        test.floor = max(Self.meanPart * Double(scale), swing, finest)
         if hasAdopted, days.usual(least: Self.daysMin.sure) == nil {
             (test.floor, test.deviations) = (2 * test.floor, 2 * test.deviations)
         }
@@ -79,7 +78,7 @@ struct BaseLoad: Hashable, Sendable {
         let level = usual.isWeekly ? value - usual.offset : (0..<days.run).compactMap { days[$0] }.median
         return DiaryNote(
             .baseLoad, level, before: usual.median, ratio: max(ratio, certainty), since: day.first(of: days.run),
-            hour: day.hours.firstIndex(of: day.hours.min() ?? 0) ?? 0)
+            hour: day.flows.firstIndex(of: day.flows.min() ?? 0) ?? 0)
     }
 
     private mutating func judgeCreep(_ day: DiaryDay, hasCourse: Bool) -> DiaryNote? {
@@ -101,14 +100,15 @@ struct BaseLoad: Hashable, Sendable {
     /// Whether a day was as quiet as before: in the note's own hours, or for longer than a plumber shuts a valve.
     func isBack(from note: DiaryNote, on day: DiaryDay) -> Bool {
         let offset = days.usual(least: 1)?.offset ?? 0
-        let quiet = day.hours.indices.filter { note.isBack(at: day.hours[$0] - offset) }
+        let quiet = day.flows.enumerated().filter { note.isBack(at: $0.element - offset) }.map(\.offset)
         return quiet.count > Self.quietHours
             || quiet.contains { note.subject == .creep || note.isAbout(hour: $0, within: Self.quietHours) }
     }
 
     /// Whether one of the note's hours is as quiet as before. A base load that follows the week is judged by whole days.
-    func isMended(_ note: DiaryNote, by mean: Double, inHour hour: Int) -> Bool {
-        note.isAbout(hour: hour, within: Self.quietHours) && note.isBack(at: mean)
+    /// - Parameter tick: A counter may have been about to rise by this much.
+    func isMended(_ note: DiaryNote, by mean: Double, inHour hour: Int, tick: Double?) -> Bool {
+        note.isAbout(hour: hour, within: Self.quietHours) && note.isBack(at: mean + (tick ?? 0))
             && days.usual(least: 1)?.isWeekly != true
     }
 
@@ -123,6 +123,6 @@ struct BaseLoad: Hashable, Sendable {
         days.code(with: &coder)
         creep.code(with: &coder)
         coder.code(&scale)
-        (wanders, hasAdopted, isSigned, _) = coder.code(flags: wanders, hasAdopted, isSigned, false)
+        (hasAdopted, isSigned, _, _) = coder.code(flags: hasAdopted, isSigned, false, false)
     }
 }

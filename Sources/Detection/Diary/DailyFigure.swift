@@ -18,11 +18,14 @@ struct DailyFigure<Stored: RowFigure>: Hashable, Sendable {
     subscript(age: Int) -> Double? { age < UsualFigure.daysCount ? days[age] : nil }
 
     /// What the days before the present run have shown; nil for fewer than `least` of them.
-    func usual(least: Int) -> UsualFigure? { UsualFigure(all, after: run, least: least) }
+    func usual(least: Int) -> UsualFigure? {
+        let known = days.known(run + 1..<UsualFigure.daysCount)
+        return known.count >= least ? UsualFigure(all, known: known, after: run) : nil
+    }
 
     /// Adds a day that is so many days after the last.
     mutating func add(_ value: Double?, after passed: Int) {
-        for age in (0..<UsualFigure.daysCount).reversed() { days[age] = age >= passed ? days[age - passed] : nil }
+        days.age(by: passed)
         days[0] = value
         if passed > 1 { endRun() }
     }
@@ -95,11 +98,12 @@ struct UsualFigure {
     /// What the newest day's weekday adds to the median.
     var offset: Double { isWeekly ? ofWeekday - median : 0 }
 
-    /// - Parameter run: So many days before the newest are left out with it.
-    init?(_ days: [Double?], after run: Int, least: Int) {
+    /// - Parameters:
+    ///   - known: The figures of the days that count.
+    ///   - run: So many days before the newest are left out with it.
+    init?(_ days: [Double?], known: [Double], after run: Int) {
         let ages = days.indices.dropFirst(run + 1)
-        let known = ages.compactMap { days[$0] }
-        guard known.count >= least, let lowest = known.min() else { return nil }
+        guard let lowest = known.min() else { return nil }
         let (median, same) = (known.median, ages.filter { $0.isMultiple(of: 7) }.compactMap { days[$0] })
         let plain = Self.perDistance.median * known.map { abs($0 - median) }.median
         let steps = ages.dropLast(7).compactMap { age in

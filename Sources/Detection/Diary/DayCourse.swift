@@ -16,19 +16,16 @@ struct DayCourse: Hashable, Sendable {
     /// - Parameters:
     ///   - passed: The days since the last one.
     ///   - isNoted: A note about the course stands, so the day teaches nothing.
-    ///   - wanders: The series follows the weather, so one odd day means nothing.
-    mutating func take(_ day: DiaryDay, after passed: Int, isNoted: Bool, wanders: Bool) -> [DiaryNote?] {
+    mutating func take(_ day: DiaryDay, after passed: Int, isNoted: Bool) -> [DiaryNote?] {
         let likeness = day.isOrdinary ? timetable.likeness(of: day) : nil
         shares.add(likeness?.share, after: passed)
         let usual = timetable.isKept ? shares.usual(least: Self.daysMin) : nil
-        let notes = [judgeLag(usual == nil ? nil : likeness, day), judgeShare(likeness, usual, day, wanders: wanders)]
+        let notes = [judgeLag(usual == nil ? nil : likeness, day), judgeShare(likeness, usual, day)]
         if day.isOrdinary, !isNoted, shares.run == 0, movedDays == 0 { timetable.learn(day, likeness) }
         return notes
     }
 
-    private mutating func judgeShare(
-        _ likeness: Timetable.Likeness?, _ usual: UsualFigure?, _ day: DiaryDay, wanders: Bool
-    )
+    private mutating func judgeShare(_ likeness: Timetable.Likeness?, _ usual: UsualFigure?, _ day: DiaryDay)
         -> DiaryNote?
     {
         // Weather flattens a day now and then, so a course must be steady, or else never have been missing.
@@ -36,7 +33,8 @@ struct DayCourse: Hashable, Sendable {
         // A shop may close on one day of the week, so that day must be known.
         let isJudged = isReliable && likeness?.isMoved == false && (shares[7] ?? shares[14]) != nil
         var test = Self.test
-        test.days = wanders ? 2 : 1
+        // One odd day of the weather means nothing.
+        test.days = day.wanders ? 2 : 1
         guard shares.judge(usual, by: isJudged ? test : nil) != nil, let likeness else { return nil }
         return DiaryNote(
             .timetable, day.hours.mean, before: likeness.usualMean, ratio: DiaryNote.graveFrom,

@@ -10,6 +10,25 @@ struct DiaryDay {
     /// W, and the smallest step of the sensor.
     let width: Double
     let quantum: Double
+    /// The smallest rise of a counter; nil for other series.
+    let tick: Double?
+    let wanders: Bool
+
+    /// The hours, with each rise of a counter shared among the hours in which it stood still before. A total in whole
+    /// cubic metres stands still for hours, even while a pipe leaks.
+    var flows: [Double] {
+        guard let tick else { return hours }
+        var (flows, still) = (hours, 0)
+        for (hour, mean) in (hours + [tick]).enumerated() {
+            guard mean != 0 else {
+                still += 1
+                continue
+            }
+            for index in hour - still..<hour { flows[index] = tick / Double(still + 1) }
+            still = 0
+        }
+        return flows
+    }
 
     /// The median distance of the hours from their median.
     var swing: Double {

@@ -5,19 +5,22 @@ struct DiaryPages: Hashable, Sendable {
     /// Where the last note stands. Raw values are stored.
     enum Fate: UInt8 { case recovered, standing, learned, accepted }
 
-    /// The means of today's hours, and how many of them had an alarm of the rules.
+    // The fields have the order that leaves the fewest gaps in memory.
+    private var endedAt = Instant.epoch
+    private var course = DayCourse()
+    /// The means of today's hours.
     private var today = Row<24, Float>()
     /// The newest day that has ended, counted from the epoch in local time.
     private var day: UInt32 = 0
-    private(set) var base = BaseLoad()
     private(set) var cycles = Cycles()
-    private var course = DayCourse()
-    private var routines = Routines()
     private(set) var level = Level()
+    private(set) var base = BaseLoad()
+    var steps = Steps()
     private var last = DiaryNote()
     private(set) var fate = Fate.recovered
+    /// How many of today's hours had an alarm of the rules.
     private var alarmedHours: UInt8 = 0
-    private var endedAt = Instant.epoch
+    private var routines = Routines()
 
     /// A day counts with so many hours, and is left to the rules if they had an alarm in more than the second number.
     private static let hoursMin = 20
@@ -26,6 +29,13 @@ struct DiaryPages: Hashable, Sendable {
 
     var note: DiaryNote? { fate == .standing ? last : nil }
     var acceptedAt: Instant? { fate == .accepted ? endedAt : nil }
+
+    /// - Returns: The note before and after a change, and whether the series is far from its level now.
+    @inline(__always) mutating func change(_ body: (inout Self) -> Void) -> (DiaryNote?, DiaryNote?, isShifted: Bool) {
+        let before = note
+        body(&self)
+        return (before, note, level.shift != nil)
+    }
 
     /// - Parameter hours: Until the next hour that the diary closes.
     mutating func close(
@@ -37,7 +47,7 @@ struct DiaryPages: Hashable, Sendable {
         level.take(summary, isAlarmed: tally.isAlarmed, width: picture.width)
         if fate == .standing {
             let figure = last.subject == .baseLoad && base.isSettled ? base.figure : nil
-            if last.grow(byHours: hours, patience: terms.patience, isWeather: base.wanders, figure: figure) {
+            if last.grow(byHours: hours, patience: terms.patience, isWeather: picture.wanders, figure: figure) {
                 learnNote()
             }
         }
@@ -46,7 +56,9 @@ struct DiaryPages: Hashable, Sendable {
             kind: DiaryDay.kind(of: tally.hour / 24), range: max(picture.memory.all.peaks.width, 2 * picture.quantum))
         if let note {
             let isDue = note.subject == .routine && note.isAbout(hour: hour, within: 1) && note.age > 12
-            if note.subject == .baseLoad, let mean = summary?.mean, base.isMended(note, by: mean, inHour: hour) {
+            if note.subject == .baseLoad, let mean = summary?.mean,
+                base.isMended(note, by: mean, inHour: hour, tick: terms.tick)
+            {
                 fate = .recovered
             }
             if isDue, let peak = summary?.peak, note.isBack(at: peak) { fate = .recovered }
@@ -72,10 +84,10 @@ struct DiaryPages: Hashable, Sendable {
         let ended = DiaryDay(
             number: number, hours: isWhole ? course.timetable.filled(known, kind: DiaryDay.kind(of: number)) : [],
             cycles: counted, isOrdinary: !isHoliday && alarmedHours <= Self.alarmedMax, width: picture.width,
-            quantum: picture.quantum)
+            quantum: picture.quantum, tick: terms.tick, wanders: picture.wanders)
         day = UInt32(clamping: number)
         let notes =
-            course.take(ended, after: passed, isNoted: note?.subject.rule == .timetable, wanders: base.wanders)
+            course.take(ended, after: passed, isNoted: note?.subject.rule == .timetable)
             + cycles.take(ended, after: passed) + base.take(ended, after: passed, hasCourse: course.timetable.isKept)
         if alarmedHours >= Self.alarmedAllDay {
             // The alarm of the rules speaks for the series. A figure that is still off after it gives a new note.
@@ -105,7 +117,7 @@ struct DiaryPages: Hashable, Sendable {
             }
         if isBack ?? figure.map(note.isBack) ?? false {
             fate = .recovered
-        } else if !base.wanders, let worse = figure.flatMap(note.worsened) {
+        } else if !day.wanders, let worse = figure.flatMap(note.worsened) {
             open(worse)
         }
     }
@@ -164,6 +176,7 @@ struct DiaryPages: Hashable, Sendable {
         course.code(with: &coder)
         routines.code(with: &coder)
         level.code(with: &coder)
+        steps.code(with: &coder)
         last.code(with: &coder)
         coder.code(&raw)
         coder.code(&endedAt)

@@ -4,12 +4,12 @@ struct Level: Hashable, Sendable {
     /// How far the peak of an ordinary hour is from the level.
     private var reach: Float = 0
     private var hours: UInt8 = 0
-    /// For how many hours in a row the series has been far from the level, and the mean of the last.
+    /// For how many hours in a row the series has been far from the level, and the mean of the last without a defrost.
     private var away: UInt8 = 0
     private var last: Float = 0
 
     /// An hour is far away by this multiple of the reach, and this part of W.
-    private static let times = 3.0
+    private static let times = 2.0
     private static let part = 0.2
     private static let awayMin: UInt8 = 2
     private static let hoursMin: UInt8 = 96
@@ -22,7 +22,8 @@ struct Level: Hashable, Sendable {
         guard let hour else { return away = 0 }
         let (level, usual) = (hours == 0 ? hour.mean : Double(median), Double(reach))
         let isAway = hours >= Self.hoursMin && abs(hour.mean - level) > max(Self.times * usual, Self.part * width)
-        (away, last) = (isAway ? min(away, Self.awayMin) + 1 : 0, Float(bounded: hour.mean))
+        if away == 0 || hour.peak - hour.mean <= Self.times * usual { last = Float(bounded: hour.mean) }
+        away = isAway ? min(away, Self.awayMin) + 1 : 0
         guard !isAlarmed else { return }
         // Steps that do not grow with the distance lead to the medians.
         let (gain, step) = (max(Self.gain, 1 / Double(hours + 1)), max(usual, Self.gain * width))

@@ -56,8 +56,10 @@ struct Routines: Hashable, Sendable {
     }
 
     /// How far the peaks of some hours fall below a value.
-    private func drop(from value: Double, _ hours: Range<Int>) -> Double {
-        hours.reduce(0) { max($0, value - (peaks[($1 + 24) % 24] ?? value)) }
+    @inline(__always) private func drop(from value: Double, _ hours: Range<Int>) -> Double {
+        var drop = 0.0
+        for hour in hours { drop = max(drop, value - (peaks[(hour + 24) % 24] ?? value)) }
+        return drop
     }
 
     static func == (one: Self, other: Self) -> Bool {

@@ -3,8 +3,21 @@ struct Row<let count: Int, Figure: RowFigure>: Hashable, Sendable {
     /// An unknown figure is infinite, because NaN would equal nothing.
     private var figures = InlineArray<count, Figure>(repeating: .infinity)
 
+    /// The figures that are known among some places.
+    @inline(__always) func known(_ places: Range<Int> = 0..<count) -> [Double] {
+        var known: [Double] = []
+        known.reserveCapacity(places.count)
+        for place in places where figures[place].isFinite { known.append(Double(figures[place])) }
+        return known
+    }
+
+    /// Moves all figures back by some places, which leaves those unknown.
+    mutating func age(by places: Int) {
+        for place in (0..<count).reversed() { figures[place] = place >= places ? figures[place - places] : .infinity }
+    }
+
     subscript(index: Int) -> Double? {
-        get { figures[index].isFinite ? Double(figures[index]) : nil }
+        @inline(__always) get { figures[index].isFinite ? Double(figures[index]) : nil }
         set {
             let most = min(Double(Figure.greatestFiniteMagnitude), EWMAResidual.magnitudeMax)
             figures[index] = newValue.map { Figure(EWMAResidual.clipped($0, to: most)) } ?? .infinity

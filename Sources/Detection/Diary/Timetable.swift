@@ -43,7 +43,7 @@ struct Timetable: Hashable, Sendable {
 
     var isKept: Bool { fit >= Self.fitMin }
 
-    private func course(_ kind: Int) -> [Double] { (0..<24).compactMap { hours[24 * kind + $0] } }
+    private func course(_ kind: Int) -> [Double] { hours.known(24 * kind..<24 * kind + 24) }
 
     /// A day in which the usual course stands in for missing hours.
     func filled(_ day: [Double?], kind: Int) -> [Double] {
@@ -63,7 +63,7 @@ struct Timetable: Hashable, Sendable {
             xx > Self.weakPart * Self.weakPart * Self.dot(working, working)
         else { return nil }
         let fits = (-Self.lagMax...Self.lagMax).map { lag in
-            yy > 0 ? Self.dot(x.indices.map { x[($0 - lag + 24) % 24] }, y) / (xx.squareRoot() * yy.squareRoot()) : 0
+            yy > 0 ? Self.dot(x, y, lag: lag) / (xx.squareRoot() * yy.squareRoot()) : 0
         }
         let (plain, best) = (fits[Self.lagMax], fits.max() ?? 0)
         let moved = best > plain ? (fits.firstIndex(of: best) ?? 0) - Self.lagMax : 0
@@ -98,8 +98,14 @@ struct Timetable: Hashable, Sendable {
         return values.map { $0 - mean }
     }
 
-    private static func dot(_ one: [Double], _ other: [Double]) -> Double {
-        zip(one, other).reduce(0) { $0 + $1.0 * $1.1 }
+    /// - Parameter lag: Moves the first day by so many hours.
+    private static func dot(_ one: [Double], _ other: [Double], lag: Int = 0) -> Double {
+        var (sum, hour) = (0.0, lag > 0 ? one.count - lag : -lag)
+        for value in other {
+            sum += one[hour] * value
+            hour = hour + 1 < one.count ? hour + 1 : 0
+        }
+        return sum
     }
 
     mutating func code(with coder: inout some StateCoder) {

@@ -38,6 +38,7 @@ struct Counter: Hashable, Sendable {
 
     /// Minimum number and duration (in microseconds) of rises for a counter. No daily cycle rises for that long.
     private static let risesMin: UInt8 = 20
+    private static let slow = (rises: UInt8(3), time: Int64(48 * hour), total: 100.0)
     private static let risenFor: Int64 = 23 * 3_600_000_000
     /// A series with more drops than this is not a counter. If it rises for days, it is drifting.
     private static let fallsMax: UInt8 = 3
@@ -69,10 +70,7 @@ struct Counter: Hashable, Sendable {
         _ reading: Double, at time: Instant, interval: Double, age: Seconds, mayBegin: Bool, quantum: Double
     ) -> Step {
         // Meters send 0 while they start, so only the next total tells whether one was reset.
-        let doubted = max(Self.hour, Self.gapIntervals * interval)
-        if reading == 0, last ?? 0 > 0, isKnown || rises >= Self.risesMin,
-            Double(time.microseconds(since: lastTime)) <= doubted
-        {
+        if reading == 0, last ?? 0 > 0, isKnown || rises >= Self.risesMin, !isGap(until: time, interval: interval) {
             wasZero = true
             return .wait
         }
@@ -93,9 +91,8 @@ struct Counter: Hashable, Sendable {
         if value > last { (rises, risesOfRun) = (min(rises, .max - 1) + 1, min(risesOfRun, .max - 1) + 1) }
         let passed = time.microseconds(since: baseTime)
         guard isKnown else {
-            guard mayBegin, falls <= Self.fallsMax, rises >= Self.risesMin, passed >= Self.risenFor else {
-                return .plain
-            }
+            let hasRisen = falls <= Self.fallsMax && rises >= Self.risesMin && passed >= Self.risenFor
+            guard mayBegin, hasRisen || isSlowMeter(at: value, after: passed) else { return .plain }
             (isKnown, rate, rateMax) = (true, 0, 0)
             return restart(at: value, time, .changed)
         }
@@ -103,12 +100,22 @@ struct Counter: Hashable, Sendable {
         // Single precision drops the rounding of the subtraction, so equal rises give equal rates.
         let new = EWMAResidual.bounded(Double(Float((value - base) / Double(passed) * Self.hour)))
         hasJumped = !hasJumped && rateMax > 0 && new > Self.jumpTimes * rateMax
-        let pause = Double(time.microseconds(since: lastTime))
-        let isGap = interval > 0 && pause > max(Self.hour, Self.gapIntervals * interval) && new <= rateMax
+        let isGap = interval > 0 && isGap(until: time, interval: interval) && new <= rateMax
         let span = time.seconds(since: baseTime)
         guard !hasJumped, !isGap else { return restart(at: value, time, hasJumped ? .wait : .bridge(new, span)) }
         (rate, rateMax) = (new, max(rateMax, new))
         return restart(at: value, time, .rate(new, span))
+    }
+
+    /// Whether a large total has only ever risen by one, as that of a house in whole cubic metres does. It would take weeks
+    /// to rise as often as other counters must, and leave its range meanwhile.
+    @inline(__always) private func isSlowMeter(at value: Double, after passed: Int64) -> Bool {
+        falls == 0 && rises >= Self.slow.rises && passed >= Self.slow.time && base >= Self.slow.total
+            && value - base == Double(rises)
+    }
+
+    private func isGap(until time: Instant, interval: Double) -> Bool {
+        Double(time.microseconds(since: lastTime)) > max(Self.hour, Self.gapIntervals * interval)
     }
 
     /// Goes on from another total, which is no fall and no rise.

@@ -58,6 +58,8 @@ struct SeriesPicture: Hashable, Sendable {
         /// What the diary knows: the place is closed today, and the series has been far from its level for hours.
         var isHoliday = false
         var shift: (value: Double, usual: Double)?
+        /// The step as a multiple of the diary's line for a spike.
+        var spike = 0.0
         /// With `drift`, how far the last base load was from the usual one.
         var baseDistance: Double?
     }
@@ -86,6 +88,10 @@ struct SeriesPicture: Hashable, Sendable {
     /// A series rests below the first part of its former range. Its work may exceed that range by the second.
     private static let restedPart = 0.5
     static let formerPart = 0.1
+    /// No daily course has such a stay on both sides. A young series has had no time for the longer one.
+    private static let wanderStay = (young: 20 * Seconds.hour, grown: 30 * Seconds.hour, agePart: 0.1)
+    /// The lowest values are this part of W.
+    private static let floorPart = 0.1
     /// No change of fewer steps of the sensor alarms.
     static let stepsMin = 1.5
 
@@ -94,6 +100,17 @@ struct SeriesPicture: Hashable, Sendable {
     var width: Double { max(usual.width, 2 * quantum) }
     var isNew: Bool { memory.age < .day || (readings < Self.newReadings && memory.age < Self.newMax) }
     var youth: Double { 1 + Self.youthAge / max(memory.age, .day) }
+
+    /// Whether the series has no level to return to, as a river or the weather has none. It has stayed on each side of
+    /// its mean for over a day, or on one side for a week without resting there.
+    var wanders: Bool {
+        let (above, below) = (memory.all[.above], memory.all[.notAbove])
+        let long = min(Self.wanderStay.grown, max(Self.wanderStay.young, Self.wanderStay.agePart * memory.age))
+        return min(above, below) > long || (max(above, below) > .week && !isMostlyLow)
+    }
+
+    /// Whether the series is nearly always at its lowest values, as a tap is.
+    var isMostlyLow: Bool { mean - usual.low <= Self.floorPart * width }
 
     /// How far the usual range may be exceeded without meaning anything.
     var margin: Double {
@@ -145,7 +162,8 @@ struct SeriesPicture: Hashable, Sendable {
         (time, previous, value, isAbove) = (now, value, new, new > mean)
         readings = min(readings, Self.newReadings) + 1
         hours.advance(to: now.advanced(byMicroseconds: offset))
-        let odd = hours.isKnown ? seen.held - min(max(seen.held, hours.usual.low), hours.usual.high) : 0
+        var odd = seen.held - min(max(seen.held, hours.usual.low), hours.usual.high)
+        if odd != 0, !hours.isKnown { odd = 0 }
         oddness += Self.gain(seen.pause, Self.oddSpan) * (odd - oddness)
         restlessness += Self.gain(seen.pause, Self.restlessSpan) * (abs(seen.step) - restlessness)
         seen.isRare = contact.take(new, at: now)

@@ -4,6 +4,7 @@ enum Creep: Rule {
     private static let part = 0.3
     private static let wanderPart = 0.5
 
+    @inline(__always)
     static func check(_ seen: SeriesPicture.Observation, _ picture: borrowing SeriesPicture) -> Evidence? {
         let earlier = picture.memory.settled
         // A value beyond the present range is a peak, or a case for `OutsideRange`.

@@ -5,6 +5,7 @@ enum Jump: Rule {
     /// A smaller step, as a part of W, is harmless however unusual.
     private static let part = 0.25
 
+    @inline(__always)
     static func check(_ seen: SeriesPicture.Observation, _ picture: borrowing SeriesPicture) -> Evidence? {
         guard seen.surprise > 1 else { return nil }
         let line = picture.youth * max(times * picture.memory.all[.jump], part * picture.width)

@@ -9,9 +9,8 @@ enum LongStay: Rule {
     private static let recordMax: Seconds = 12 * .hour
     /// So many crossings of the mean show how long a stay usually is.
     private static let crossingsMin: UInt8 = 20
-    /// A series whose mean is within this part of W of its lowest value is nearly always down there.
-    private static let floorPart = 0.1
 
+    @inline(__always)
     static func check(_ seen: SeriesPicture.Observation, _ picture: borrowing SeriesPicture) -> Evidence? {
         let (run, all) = (picture.side, picture.memory.all)
         guard run.length >= Run.shortest, run.ended >= crossingsMin,
@@ -19,8 +18,7 @@ enum LongStay: Rule {
             all[picture.sideRecord] <= recordMax, run.length < .week,
             picture.memory.age > agesMin * max(all[.above], all[.notAbove])
         else { return nil }
-        guard picture.isAbove || picture.mean - picture.usual.low > floorPart * picture.width else { return nil }
-        guard picture.isAbove || !seen.isHoliday else { return nil }
+        guard picture.isAbove || !(picture.isMostlyLow || seen.isHoliday) else { return nil }
         // A contact that rests is a case for `Stuck`.
         guard !picture.contact.isTwoValued || picture.value != picture.contact.usual else { return nil }
         let reason = AnomalyReason.staying(

@@ -7,6 +7,7 @@ enum OddHour: Rule {
     /// A range of normal readings is about this many deviations wide.
     private static let deviationsInRange = 4.0
 
+    @inline(__always)
     static func check(_ seen: SeriesPicture.Observation, _ picture: borrowing SeriesPicture) -> Evidence? {
         let floor = part * picture.width
         guard abs(picture.oddness) > floor, picture.memory.age >= .week, !seen.isHoliday else { return nil }

@@ -5,6 +5,7 @@ enum OutsideRange: Rule {
     /// A value that earlier peaks have reached alarms when it lasts this long, and longer than the series' routine.
     private static let peakLength: Seconds = 5 * .minute
 
+    @inline(__always)
     static func check(_ seen: SeriesPicture.Observation, _ picture: borrowing SeriesPicture) -> Evidence? {
         check(picture.value, lasts: picture.outside.length >= max(peakLength, picture.routineLength), picture)
     }
@@ -29,7 +30,9 @@ enum OutsideRange: Rule {
         -> Evidence
     {
         let edge = range.edge(near: value)
-        let isFar = range.distance(of: value) > max(range.width, 2 * picture.quantum) && !picture.resumes(at: value)
+        // A calm month says little about how far a series may wander.
+        let width = max(range.width, 2 * picture.quantum, picture.wanders ? picture.memory.former.width : 0)
+        let isFar = range.distance(of: value) > width && !picture.resumes(at: value)
         return Evidence(
             cause: isFar ? .far : .off,
             reason: isFar ? .unseen(value: value, edge: edge) : .beyond(value: value, edge: edge),

@@ -3,6 +3,7 @@ enum Restless: Rule {
     /// The multiple of that hour.
     private static let times = 1.5
 
+    @inline(__always)
     static func check(_ seen: SeriesPicture.Observation, _ picture: borrowing SeriesPicture) -> Evidence? {
         let most = picture.memory.settled[.restlessness]
         let ratio = picture.restlessness / (times * picture.youth * max(most, picture.quantum / 2))

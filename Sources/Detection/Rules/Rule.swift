@@ -13,6 +13,8 @@ struct Evidence {
     var ratio = 1.0
     /// Positive if the series is too high and negative if it is too low.
     var direction = 0.0
+    /// The value at which the series is back, if the reading alone does not show that.
+    var backAt: Double?
     /// The range has followed the fault for some hours, and must go back.
     var hasCrept = false
 }
@@ -29,6 +31,7 @@ enum Rules {
         if let found = Stuck.check(seen, picture), set.has(.stuck) { return found }
         if let found = Shift.check(seen, picture), set.has(.shift) { return found }
         if let found = Jump.check(seen, picture), set.has(.jump) { return found }
+        if let found = Spike.check(seen, picture), set.has(.spike) { return found }
         if let found = OddHour.check(seen, picture), set.has(.oddHour) { return found }
         if let found = LongStay.check(seen, picture), set.has(.longStay) { return found }
         if let found = Restless.check(seen, picture), set.has(.restless) { return found }

@@ -3,7 +3,7 @@ package struct RuleSet: Hashable, Sendable {
     /// Raw values are the words of `starling evaluate --without`.
     package enum Member: String, CaseIterable, Sendable {
         case outsideRange = "outside-range"
-        case creep, stuck, shift, jump
+        case creep, stuck, shift, jump, spike
         case oddHour = "odd-hour"
         case longStay = "long-stay"
         case restless, drift

@@ -10,6 +10,7 @@ enum Shift: Rule {
     private static let restFrom: Seconds = 6 * .hour
     private static let restParts = (value: 0.15, width: 0.12)
 
+    @inline(__always)
     static func check(_ seen: SeriesPicture.Observation, _ picture: borrowing SeriesPicture) -> Evidence? {
         guard let (value, level) = seen.shift, (value > level) == picture.isAbove else { return nil }
         let (low, longest) = (picture.usual.low, picture.memory.all[picture.sideRecord])
@@ -17,6 +18,10 @@ enum Shift: Rule {
         let rests = level < restParts.value * value || picture.memory.all[.notAbove] > restFrom
         if low >= 0, rests, level - low < restParts.width * picture.width { return nil }
         guard longest > 0, longest <= stayMax, picture.side.length > max(times * longest, lengthMin) else { return nil }
-        return Evidence(cause: .far, reason: .shifted(value: value, usual: level), direction: value - level)
+        // The hours behind `value` are over. The reading may be back since, or be that of a defrost.
+        let backAt = (value + level) / 2
+        guard (picture.value > backAt) == (value > level) else { return nil }
+        return Evidence(
+            cause: .far, reason: .shifted(value: value, usual: level), direction: value - level, backAt: backAt)
     }
 }

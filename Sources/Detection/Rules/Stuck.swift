@@ -7,6 +7,7 @@ enum Stuck: Rule {
     /// Fewer equal readings are chance.
     private static let readingsMin: UInt8 = 4
 
+    @inline(__always)
     static func check(_ seen: SeriesPicture.Observation, _ picture: borrowing SeriesPicture) -> Evidence? {
         let run = picture.still
         guard run.length >= Run.shortest, run.readings >= readingsMin, run.ended >= changesMin, picture.usual.width > 0
