@@ -45,7 +45,8 @@ run_campaigns() { program_part campaigns CampaignsTests,CClockStep,starling-camp
 run_crashes() { program_part crashes CrashesTests,CClockStep; }
 run_flocks() { program_part flocks FlocksTests dnsmasq-base "${NAMESPACE_PACKAGES[@]}"; }
 run_outages() { program_part outages OutagesTests pgbouncer "${NAMESPACE_PACKAGES[@]}"; }
-run_plant() { program_part plant PlantTests; }
+# One of its tests starts the program of 0.3, which links libmodbus.
+run_plant() { program_part plant PlantTests libmodbus5; }
 # The benchmarks have no tests of their own, but must compile.
 run_loads() { program_part loads LoadsTests,starling-bench wrk; }
 
