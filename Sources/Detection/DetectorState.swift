@@ -39,6 +39,10 @@ package struct DetectorState: Hashable, Sendable {
     /// Unlike a comparison with nil, this copies no alarm.
     var hasAlarm: Bool { _alarm.hasValue }
 
+    /// Whether the diary's note stands, and whether a far alarm does.
+    package var hasNote: Bool { diary.hasNote }
+    package var isFar: Bool { alarm?.cause == .far }
+
     /// Start of the active alarm, or nil if there is none.
     package var alarmSince: Instant? { alarm?.start }
 
@@ -102,13 +106,12 @@ package struct DetectorState: Hashable, Sendable {
         case .changed:
             (residual, reach, picture, setPoints) = (EWMAResidual(), SpikeReach(), SeriesPicture(), SetPoints())
             (alarm, acceptance, recurrence, diary) = (nil, nil, Recurrence(), Diary())
-            // A counter is known by its rises, so the next is no rare value.
-            if counter.isKnown { picture.contact.expect(since: time) }
             return nil
         }
         var seen = picture.follow(value, at: time, offset: offset)
         keepDiary(held.value, for: held.pause, until: time)
         (seen.isHoliday, seen.shift, seen.spike) = (diary.isHoliday, diary.shift, diary.take(step: seen.step))
+        if seen.isRare, counter.isMeter { seen.isRare = false }
         if seen.drift != nil { seen.baseDistance = diary.pages?.base.distance }
         return seen
     }

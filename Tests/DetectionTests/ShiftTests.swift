@@ -18,6 +18,43 @@ import Testing
         #expect(life.alarms.last?.end == nil)
     }
 
+    private static func freezer(_ level: Double) -> (Double, Double) -> Double {
+        { ($0.truncatingRemainder(dividingBy: 6) < 0.5 ? 3 : level) + 0.5 * $1 }
+    }
+
+    /// - Returns: A freezer that has been at -12 °C for a day.
+    private static func shifted(afterDays days: Double = 14) -> SeriesLife {
+        var life = SeriesLife(every: 300)
+        life.live(hours: days * 24, freezer(-21))
+        life.live(hours: 24, freezer(-12))
+        return life
+    }
+
+    @Test func aFreezerOfThreeDaysHasALevel() {
+        #expect(Self.shifted(afterDays: 3).alarms.last.map { $0.finding.kind == .shifted && $0.end == nil } == true)
+    }
+
+    @Test(arguments: [1.0, 8]) func aThawIsToldAgain(level: Double) throws {
+        var life = Self.shifted()
+        life.live(hours: 4, Self.freezer(level))
+        let finding = try #require(life.alarms.last?.finding)
+        #expect(finding.kind == .shifted && abs((finding.value ?? .nan) - level) < 1, "\(finding.reason)")
+    }
+
+    @Test func halfTheWayBackIsNoRecovery() {
+        var life = Self.shifted()
+        let before = life.anomalies
+        life.live(hours: 48, Self.freezer(-16.5))
+        #expect(life.anomalies - before == 48 * 12)
+    }
+
+    @Test(arguments: [true, false]) func aLevelThatIsTakenAsUsualRaisesNothingMore(isAccepted: Bool) {
+        var life = Self.shifted()
+        if isAccepted { _ = life.state.accept(at: life.time) }
+        let later = life.live(hours: 21 * 24, Self.freezer(-12))
+        #expect(later.isEmpty && life.alarms.last?.end != nil, "\(later)")
+    }
+
     /// The fault begins at each reading between two defrosts, so that some are found during one.
     @Test(arguments: 0..<36) func aShiftIsUrgentAndOverOnlyWhenTheFreezerIsColdAgain(delay: Int) throws {
         var (life, air, random) = (SeriesLife(every: 600), -21.0, SeededGenerator(seed: UInt64(delay)))
@@ -31,8 +68,9 @@ import Testing
         let first = try #require(found[fault].firstIndex(of: .shifted))
         #expect(first < fault.lowerBound + 8 * 6)
         #expect(!found[first..<fault.upperBound].contains(nil))
+        // A defrost comes an hour after the repair, and prolongs an alarm whose air has not crossed its mean by then.
         #expect(
-            found[(fault.upperBound + 6)...].allSatisfy { $0 == nil },
+            found[(fault.upperBound + 12)...].allSatisfy { $0 == nil },
             "\(life.alarms.map { ($0.start, $0.end, $0.reason) })")
     }
 }

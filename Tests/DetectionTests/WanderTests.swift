@@ -43,6 +43,32 @@ import Testing
         #expect(life.alarms.allSatisfy { $0.start < 21 * 24 }, "\(life.alarms)")
     }
 
+    @Test(arguments: [300, 10_800]) func whatComesEveryWeekIsNoSpike(interval: Int) {
+        var life = SeriesLife(every: interval)
+        life.live(hours: 70 * 24) { ((57..<60).contains(Int($0) % 168) ? 900 : 430) + 10 * $1 }
+        #expect(life.alarms.allSatisfy { $0.start < 35 * 24 && $0.end ?? .infinity < $0.start + 7 }, "\(life.alarms)")
+    }
+
+    @Test func weatherIsInAlarmForLittleOfItsFirstWeeks() {
+        let shares = (1...100 as ClosedRange<UInt64>).map { seed in
+            var (life, weather) = (SeriesLife(every: 900, seed: seed), 0.0)
+            life.live(hours: 35 * 24) { hours, noise in
+                weather = 0.9975 * weather + 0.0707 * noise
+                return 8 + 4 * weather + 0.7 * SeriesLife.day(hours)
+            }
+            return life.alarms.reduce(0) { $0 + ($1.end ?? life.hours) - $1.start } / life.hours
+        }
+        #expect(shares.mean < 0.06)
+    }
+
+    @Test func aMeterInWholeCubicMetresMayRestForWeeks() {
+        var life = SeriesLife(every: 1_800)
+        life.live(hours: 90 * 24) { hours, _ in
+            (425 + (min(hours, 50 * 24) + max(0, hours - 65 * 24)) / 61).rounded(.down)
+        }
+        #expect(life.alarms.allSatisfy { $0.what != .contact && $0.what != .far }, "\(life.alarms)")
+    }
+
     @Test(arguments: [true, false]) func onlyASeriesThatWandersIsLearnedFarAwayAfterAWeek(wanders: Bool) throws {
         var life = SeriesLife(every: 1_800)
         func value(_ hours: Double, _ noise: Double) -> Double {

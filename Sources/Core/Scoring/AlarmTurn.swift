@@ -15,12 +15,14 @@ struct AlarmTurn {
     private let supposed: Ending
     /// For how many microseconds a limit has been broken when the reading comes.
     private let breachedFor: Int64
+    private let wasFar: Bool
 
     /// - Returns: nil for history, which raises no alarm.
     init?(from state: SeriesState, of series: Series, by reading: SeriesState.Arrival, _ models: ModelRegistry) {
         guard let time = state.time, !state.verdict.isLate, !reading.isHistory else { return nil }
         (self.series, value, last) = (series, reading.value, (time, state.heldValue, state.verdict))
         breachedFor = reading.time.microseconds(since: state.limits.since ?? time)
+        wasFar = state.detector.isFar
         supposed =
             if state.verdict.priority != nil {
                 Self.breaks(state, models.limits.limits(of: series), at: time, until: reading) ? .recovered : .unwatched
@@ -42,7 +44,7 @@ struct AlarmTurn {
             return
         }
         if faults.last?.start != reading.time {
-            guard (reading.value != last.value && verdict.namesState) || interruptsNote(verdict) else { return }
+            guard (reading.value != last.value && verdict.namesState) || isNewFault(verdict) else { return }
             var new = fault(reading.value, at: reading.time, verdict)
             new.limitSince = new.isWatchedFault ? reading.time : nil
             faults.append(new)
@@ -51,9 +53,10 @@ struct AlarmTurn {
     }
 
     /// A note of the diary stands for days, and must hide neither what a rule finds meanwhile, nor that it gets worse.
-    private func interruptsNote(_ verdict: Verdict) -> Bool {
-        verdict.score > last.verdict.score && last.verdict.score < Detector.newsLine
-            && last.verdict.finding.map(DiaryNote.isNote) == true
+    /// Nor may a freezer that is too warm hide that it thaws, although its defrosts make those values usual.
+    private func isNewFault(_ verdict: Verdict) -> Bool {
+        guard verdict.score > last.verdict.score, last.verdict.score < Detector.newsLine else { return false }
+        return last.verdict.finding.map(DiaryNote.isNote) == true || (wasFar && verdict.finding?.kind == .shifted)
     }
 
     /// The former bound decides. A state from the store has no finding, and so no bound.
@@ -68,15 +71,16 @@ struct AlarmTurn {
         guard last.verdict.priority != nil, !state.limits.isBreached else { return false }
         let isSoonBack = state.rhythm.isRegular && state.rhythm.interval < Self.nextReadingAwaitedFor
         return ending(by: value) == .unwatched
-            || (!isSoonBack && !isOwnFault(learned) && state.detector.usualValues.contains { $0.contains(value) })
+            || (!isSoonBack && !state.detector.hasNote && !isOlderFault(learned)
+                && state.detector.usualValues.contains { $0.contains(value) })
     }
 
-    /// Whether the detector tells of a fault that the limit has only covered: a note of the diary, or an alarm from well
-    /// before the breach. A usual value does not end that.
-    private func isOwnFault(_ learned: Verdict) -> Bool {
+    /// Whether the detector tells of an alarm from well before the breach, which the limit has only covered. A usual value
+    /// ends neither that nor a note of the diary.
+    private func isOlderFault(_ learned: Verdict) -> Bool {
         guard let finding = learned.finding else { return false }
         let lead = (finding.seconds ?? 0) * 1e6 - Double(breachedFor)
-        return DiaryNote.isNote(finding) || (finding.kind == .lasting && lead > Double(AnomalyEpisode.sameWithin))
+        return finding.kind == .lasting && lead > Double(AnomalyEpisode.sameWithin)
     }
 
     /// Resets a detector that has learned a broken limit as usual. It would take the repair for a fault, and keep the

@@ -36,10 +36,10 @@ extension DetectorState {
         let hadNote = diary.hasNote
         diary.change { $0.acceptNote(at: time) }
         guard let alarm else { return hadNote ? .done : .nothing }
-        // Otherwise the diary would tell of the accepted state once it has lasted for days.
-        if !hadNote, time.seconds(since: alarm.start) > Self.stateFrom { diary = Diary() }
         acceptance = Acceptance(alarm: alarm, time: time, memory: picture.memory)
         takeIn(alarm)
+        // Otherwise the diary would tell of the accepted state once it has lasted for days.
+        if !hadNote, time.seconds(since: alarm.start) > Self.stateFrom { diary = Diary() }
         return .done
     }
 

@@ -55,7 +55,7 @@ extension DetectorState {
         }
         if length >= max(Self.learnedFar, patience) { return true }
         let hangs =
-            (alarm.cause == .stuck && picture.stillRecord == .stillBetween) || (alarm.cause == .far && diary.isShifted)
+            (alarm.cause == .stuck && picture.stillRecord == .stillBetween) || (alarm.cause == .far && !picture.wanders)
         // A drift shows only from day to day, so it takes two days to see that it has stopped.
         let days = alarm.cause == .drift ? 2.0 : 1
         if alarm.inRange >= days * soon, !hangs { return true }
@@ -63,7 +63,9 @@ extension DetectorState {
         // Weather and seasons take a series that wanders beyond its range all the time, and it need not come back.
         guard picture.wanders, alarm.cause != .stuck else { return length >= patience && calm >= soon }
         let isFar = alarm.cause == .far && alarm.notFar < soon
-        return length >= (isFar ? patience : min(patience, 2 * soon)) && alarm.unchanged >= days * soon
+        // A young series may only seem to wander, and a weekend interrupts a drift.
+        let calmDays = picture.memory.age < SeriesPicture.youngWander.age && !isFar ? 2 : days
+        return length >= (isFar ? patience : min(patience, 2 * soon)) && alarm.unchanged >= calmDays * soon
     }
 
     /// Whether a series has begun to work. Its range so far was that of a machine at rest.
@@ -149,6 +151,7 @@ extension DetectorState {
         picture.side.restart()
         if [.far, .off, .drift].contains(alarm.cause) {
             picture.days.adoptLast()
+            if let (value, level) = diary.shift, alarm.cause == .far { picture.moveMean(by: value - level) }
             diary.change { $0.adoptLevel() }
         }
         for range in setPoints.forget(overlapping: picture.usual.range) {

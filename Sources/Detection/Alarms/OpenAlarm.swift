@@ -67,6 +67,8 @@ struct OpenAlarm: Hashable, Sendable {
     /// A new peak exceeds the distance of the last by this factor, and closes this part of the gap to the highest score.
     private static let peakTimes = 1.02
     private static let peakGain = 0.01
+    /// A shift is told again when it has grown by this factor.
+    private static let shiftTimes = 1.5
     /// The first score leaves room for those of later peaks.
     private static let firstScoreMax = 0.99
 
@@ -89,14 +91,21 @@ struct OpenAlarm: Hashable, Sendable {
 
     /// Goes on as the alarm of another fault, with a higher score so that the new reason is told.
     mutating func turn(to evidence: Evidence, _ picture: borrowing SeriesPicture) {
+        let hasGrown = evidence.isShift && cause == .far && isTold
+        let (formerLine, formerDistance) = (line, distance)
         (cause, direction, returns, wasOut) = (evidence.cause, evidence.direction < 0 ? -1 : 1, 0, true)
         let away = cause == .drift ? abs(evidence.direction) : rise(of: picture.value, picture)
         let backAt = evidence.backAt.map { rise(of: $0, picture) } ?? Self.leftPart * away
         line = cause == .stuck ? picture.value : backAt
         distance = max(0, picture.usual.distance(of: picture.value))
-        let own = min(
-            Detector.score(raw: min(evidence.ratio, EWMAResidual.deviationsMax) + Detector.newsRaw), Self.firstScoreMax)
-        score = isTold ? score + (Detector.scoreMax - score) * Self.peakGain : own
+        // A shift that has grown must still come all the way back.
+        if hasGrown { (line, distance) = (formerLine, formerDistance) }
+        let own = Self.score(of: evidence.ratio)
+        score = isTold ? max(score + (Detector.scoreMax - score) * Self.peakGain, evidence.isShift ? own : 0) : own
+    }
+
+    private static func score(of ratio: Double) -> Double {
+        min(Detector.score(raw: min(ratio, EWMAResidual.deviationsMax) + Detector.newsRaw), firstScoreMax)
     }
 
     var isTold: Bool { score > 0.5 }
@@ -108,6 +117,7 @@ struct OpenAlarm: Hashable, Sendable {
     func yields(to evidence: Evidence, _ picture: borrowing SeriesPicture) -> Bool {
         let outside = picture.usual.distance(of: picture.value)
         return switch evidence.cause {
+        case .far where evidence.isShift: cause != .far || Self.score(of: evidence.ratio / Self.shiftTimes) > score
         case .far: cause != .far || outside > Self.peakTimes * distance
         case .stuck: cause != .stuck && (cause != .far || !wasOut || distance == 0)
         case .off: cause.rawValue > Cause.drift.rawValue && outside > 0
@@ -153,8 +163,13 @@ struct OpenAlarm: Hashable, Sendable {
     /// Whether the series has stayed for hours where the fault took it. It has then not come back, even in an hour for
     /// which its value is usual, as that of a stopped office is at night.
     private func isUnmoved(_ picture: borrowing SeriesPicture) -> Bool {
-        cause == .off && returns == 0 && shown.held.width < Self.leftPart * line
-            && picture.time.seconds(since: start) > Self.unmovedFrom
+        let length = picture.time.seconds(since: start)
+        guard returns == 0, length > Self.unmovedFrom else { return false }
+        // A shift inside the range must cross the mean. Half the way back may still be too warm.
+        if cause == .far, distance == 0 {
+            return picture.isAbove == (direction > 0) && picture.side.length > Self.unmovedFrom
+        }
+        return cause == .off && shown.peaks.width < Self.leftPart * line
     }
 
     private mutating func countChanges(_ seen: SeriesPicture.Observation, _ picture: borrowing SeriesPicture) {

@@ -18,7 +18,7 @@ struct BaseLoad: Hashable, Sendable {
     private static let meanPart = 0.09
     /// A counter that pauses for more hours than this has no leak.
     private static let pauseHours = 12.0
-    /// A signed series must also be off by this multiple of its day's swing.
+    /// A series that is signed, or wanders, must also be off by this multiple of its day's swing.
     private static let swingTimes = 2.0
     private static let test = FigureTest(deviations: 2, floor: 0, days: 3, total: 11)
     /// Two are enough at this multiple of the line, unless the series is too young to have shown a weekend.
@@ -40,7 +40,7 @@ struct BaseLoad: Hashable, Sendable {
     ///   - passed: The days since the last one.
     ///   - hasCourse: The series keeps a timetable.
     mutating func take(_ day: DiaryDay, after passed: Int, hasCourse: Bool) -> [DiaryNote?] {
-        days.add(day.flows.min(), after: passed)
+        days.add(day.flows().min(), after: passed)
         defer { learnScale(day) }
         return [
             judgeStep(day),
@@ -62,7 +62,7 @@ struct BaseLoad: Hashable, Sendable {
             return nil
         }
         var test = Self.test
-        let swing = isSigned ? Self.swingTimes * day.swing : 0
+        let swing = isSigned || day.wanders ? Self.swingTimes * day.swing : 0
         // Below one rise an hour, the pauses between a counter's rises measure its flow, and must halve.
         let finest = day.tick.map { min(2 * $0, max(usual.median, $0 / Self.pauseHours)) } ?? 2 * day.quantum
         test.floor = max(Self.meanPart * Double(scale), swing, finest)
@@ -78,7 +78,7 @@ struct BaseLoad: Hashable, Sendable {
         let level = usual.isWeekly ? value - usual.offset : (0..<days.run).compactMap { days[$0] }.median
         return DiaryNote(
             .baseLoad, level, before: usual.median, ratio: max(ratio, certainty), since: day.first(of: days.run),
-            hour: day.flows.firstIndex(of: day.flows.min() ?? 0) ?? 0)
+            hour: day.flows().firstIndex(of: day.flows().min() ?? 0) ?? 0)
     }
 
     private mutating func judgeCreep(_ day: DiaryDay, hasCourse: Bool) -> DiaryNote? {
@@ -100,7 +100,7 @@ struct BaseLoad: Hashable, Sendable {
     /// Whether a day was as quiet as before: in the note's own hours, or for longer than a plumber shuts a valve.
     func isBack(from note: DiaryNote, on day: DiaryDay) -> Bool {
         let offset = days.usual(least: 1)?.offset ?? 0
-        let quiet = day.flows.enumerated().filter { note.isBack(at: $0.element - offset) }.map(\.offset)
+        let quiet = day.flows(isMost: true).enumerated().filter { note.isBack(at: $0.element - offset) }.map(\.offset)
         return quiet.count > Self.quietHours
             || quiet.contains { note.subject == .creep || note.isAbout(hour: $0, within: Self.quietHours) }
     }

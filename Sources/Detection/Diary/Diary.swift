@@ -9,7 +9,7 @@ struct Diary: Hashable, Sendable {
     private var tally = HourTally()
     /// What each reading asks of the pages: whether a note stands, and whether the series is far from its level.
     private(set) var hasNote = false
-    private(set) var isShifted = false
+    private var isShifted = false
     /// No reading has told the note yet.
     private var isNews = false
     /// The time that the tallies have not got yet, in ticks.

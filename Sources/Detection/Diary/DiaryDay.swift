@@ -16,7 +16,8 @@ struct DiaryDay {
 
     /// The hours, with each rise of a counter shared among the hours in which it stood still before. A total in whole
     /// cubic metres stands still for hours, even while a pipe leaks.
-    var flows: [Double] {
+    /// - Parameter isMost: Gives the highest flow that such a pause allows.
+    func flows(isMost: Bool = false) -> [Double] {
         guard let tick else { return hours }
         var (flows, still) = (hours, 0)
         for (hour, mean) in (hours + [tick]).enumerated() {
@@ -24,7 +25,7 @@ struct DiaryDay {
                 still += 1
                 continue
             }
-            for index in hour - still..<hour { flows[index] = tick / Double(still + 1) }
+            for index in hour - still..<hour { flows[index] = tick / Double(isMost ? still : still + 1) }
             still = 0
         }
         return flows

@@ -44,7 +44,7 @@ struct DiaryPages: Hashable, Sendable {
         let (hour, summary) = (Int(tally.hour % 24), tally.summary)
         today[hour] = summary?.mean
         if tally.isAlarmed { alarmedHours = min(alarmedHours, 24) + 1 }
-        level.take(summary, isAlarmed: tally.isAlarmed, width: picture.width)
+        level.take(summary, isAlarmed: tally.isAlarmed, picture)
         if fate == .standing {
             let figure = last.subject == .baseLoad && base.isSettled ? base.figure : nil
             if last.grow(byHours: hours, patience: terms.patience, isWeather: picture.wanders, figure: figure) {

@@ -10,17 +10,18 @@ struct Level: Hashable, Sendable {
 
     /// An hour is far away by this multiple of the reach, and this part of W.
     private static let times = 2.0
-    private static let part = 0.2
+    static let part = 0.2
     private static let awayMin: UInt8 = 2
-    private static let hoursMin: UInt8 = 96
+    private static let hoursMin: UInt8 = 24
     private static let gain = 0.02
 
     /// Set while the series has been far away for hours.
     var shift: (value: Double, usual: Double)? { away >= Self.awayMin ? (Double(last), Double(median)) : nil }
 
-    mutating func take(_ hour: (mean: Double, peak: Double)?, isAlarmed: Bool, width: Double) {
-        guard let hour else { return away = 0 }
-        let (level, usual) = (hours == 0 ? hour.mean : Double(median), Double(reach))
+    mutating func take(_ hour: (mean: Double, peak: Double)?, isAlarmed: Bool, _ picture: borrowing SeriesPicture) {
+        guard let hour, picture.memory.age >= .day else { return away = 0 }
+        // It begins at the mean of a day, because any one hour may be that of a defrost.
+        let (level, usual, width) = (hours == 0 ? picture.mean : Double(median), Double(reach), picture.width)
         let isAway = hours >= Self.hoursMin && abs(hour.mean - level) > max(Self.times * usual, Self.part * width)
         if away == 0 || hour.peak - hour.mean <= Self.times * usual { last = Float(bounded: hour.mean) }
         away = isAway ? min(away, Self.awayMin) + 1 : 0

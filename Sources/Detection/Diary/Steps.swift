@@ -7,16 +7,21 @@ struct Steps: Hashable, Sendable {
     /// A spike is this multiple of a step that three days in four do not exceed.
     private static let times = 3.0
     private static let ordinaryPart = 0.75
+    /// It is also this multiple of the largest step of a week ago, so that what comes every week is no spike.
+    private static let weekTimes = 1.5
+
+    private static func step(_ root: Double) -> Double { root * root * root * root }
 
     /// - Returns: The tally of the next day.
     mutating func take(_ day: StepTally) -> StepTally {
         roots.age(by: 1)
         roots[0] = day.largest.squareRoot().squareRoot()
-        let known = roots.known().map { $0 * $0 * $0 * $0 }.sorted()
+        let known = roots.known().map(Self.step).sorted()
         // What rests on most days starts with a step whenever it is used.
         guard known.count >= Self.daysMin, known.median > 0 else { return StepTally() }
         let ordinary = MetricBaseline.quantile(Self.ordinaryPart, of: known)
-        return StepTally(line: max(Self.times * ordinary, StepTally.recentTimes * day.largest))
+        let weekly = Self.weekTimes * Self.step(roots[6] ?? 0)
+        return StepTally(line: max(Self.times * ordinary, weekly, StepTally.recentTimes * day.largest))
     }
 
     mutating func code(with coder: inout some StateCoder) { roots.code(with: &coder) }

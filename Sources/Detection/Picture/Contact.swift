@@ -58,9 +58,6 @@ struct Contact: Hashable, Sendable {
         return times <= Self.timesMax && rareReadings < Self.rarePart * readings
     }
 
-    /// Takes a second value as common, until it has stayed away for long.
-    mutating func expect(since time: Instant) { (times, cameAt) = (Self.timesMax + 1, time) }
-
     /// Takes the occurrences that a copy has seen since this one's last.
     mutating func learn(from other: Contact) {
         if other.usual == usual, other.cameAt > cameAt {

@@ -59,6 +59,9 @@ struct Counter: Hashable, Sendable {
     /// Whether the series has behaved like a counter so far, if only for minutes.
     var isLikely: Bool { falls <= Self.fallsMax && rises >= Self.risesOfRunMin }
 
+    /// A large total is that of a meter, which may rest for weeks. A small one may count errors.
+    var isMeter: Bool { isKnown && base >= Self.slow.total }
+
     var stands: Bool { isKnown && rate == 0 }
 
     /// - Parameters:

@@ -90,6 +90,8 @@ struct SeriesPicture: Hashable, Sendable {
     static let formerPart = 0.1
     /// No daily course has such a stay on both sides. A young series has had no time for the longer one.
     private static let wanderStay = (young: 20 * Seconds.hour, grown: 30 * Seconds.hour, agePart: 0.1)
+    /// Up to this age one such stay is enough, if the series moves from day to day and never switches. Parts are of W.
+    static let youngWander = (age: 3 * Seconds.week, jumpPart: 0.4, dayPart: 0.1)
     /// The lowest values are this part of W.
     private static let floorPart = 0.1
     /// No change of fewer steps of the sensor alarms.
@@ -106,7 +108,11 @@ struct SeriesPicture: Hashable, Sendable {
     var wanders: Bool {
         let (above, below) = (memory.all[.above], memory.all[.notAbove])
         let long = min(Self.wanderStay.grown, max(Self.wanderStay.young, Self.wanderStay.agePart * memory.age))
-        return min(above, below) > long || (max(above, below) > .week && !isMostlyLow)
+        guard max(above, below) > long else { return false }
+        if min(above, below) > long || (max(above, below) > .week && !isMostlyLow) { return true }
+        let young = Self.youngWander
+        return memory.age < young.age && memory.all[.jump] < young.jumpPart * width
+            && memory.all[.dayStep] > young.dayPart * width
     }
 
     /// Whether the series is nearly always at its lowest values, as a tap is.
@@ -184,6 +190,8 @@ struct SeriesPicture: Hashable, Sendable {
         if isOutside(seen.held), !isNew, !contact.isCommon, memory.all.peaks.distance(of: seen.held) <= 0 {
             extremes.held = Extent()
         }
+        // A season's stay would otherwise count only when it ends.
+        if side.length > .week { extremes[sideRecord] = side.length }
         // A device often hangs before it falls silent.
         if seen.isCut { (extremes[.stillAtEdge], extremes[.stillBetween]) = (0, 0) }
         if let drift = seen.drift { days.learn(drift, width: width) }
@@ -197,11 +205,16 @@ struct SeriesPicture: Hashable, Sendable {
         let distance = (range.lowerBound + range.upperBound - usual.low - usual.high) / 2
         memory.move(to: Extent(low: range.lowerBound, high: range.upperBound))
         hours.shift(by: distance)
-        mean = EWMAResidual.bounded(mean + distance)
-        days = DayMean(level: mean, days: days.days)
+        moveMean(by: distance)
         (restlessness, oddness, previous) = (0, 0, value)
         still.restart()
         side.restart()
+    }
+
+    /// Takes another level as the middle of the series.
+    mutating func moveMean(by distance: Double) {
+        mean = EWMAResidual.bounded(mean + distance)
+        days = DayMean(level: mean, days: days.days)
     }
 
     /// Begins the present anew at an earlier time.

@@ -1,6 +1,7 @@
 /// For half an hour the series has been outside what this time of day has shown, such as a load that runs at night.
 enum OddHour: Rule {
     /// The least distance: a multiple of the largest so far or a part of W, plus a part of the largest step between days.
+    /// A series that wanders gets all of that step.
     private static let times = 1.2
     private static let part = 0.15
     private static let wanderPart = 0.5
@@ -12,7 +13,8 @@ enum OddHour: Rule {
         let floor = part * picture.width
         guard abs(picture.oddness) > floor, picture.memory.age >= .week, !seen.isHoliday else { return nil }
         let (memory, usual) = (picture.memory, picture.hours.usual)
-        let line = picture.youth * max(times * memory.settled[.oddness], floor) + wanderPart * memory.all[.dayStep]
+        let wander = (picture.wanders ? 1 : wanderPart) * memory.all[.dayStep]
+        let line = picture.youth * max(times * memory.settled[.oddness], floor) + wander
         guard abs(picture.oddness) > max(line, picture.quantum), usual.distance(of: picture.value) > 0 else {
             return nil
         }

@@ -17,6 +17,8 @@ struct Evidence {
     var backAt: Double?
     /// The range has followed the fault for some hours, and must go back.
     var hasCrept = false
+
+    var isShift: Bool { if case .shifted = reason { true } else { false } }
 }
 
 /// All rules in their order. The first that finds something names the alarm.
@@ -26,7 +28,9 @@ enum Rules {
     {
         if picture.isNew { return NewSeriesLeap.check(seen, picture) }
         if let found = RareValue.check(seen, picture) { return found }
-        if let found = OutsideRange.check(seen, picture), set.has(.outsideRange) { return found }
+        let outside = set.has(.outsideRange) ? OutsideRange.check(seen, picture) : nil
+        if let outside, outside.cause == .far { return outside }
+        if let outside { return (set.has(.shift) ? Shift.check(seen, picture) : nil) ?? outside }
         if let found = Creep.check(seen, picture), set.has(.creep) { return found }
         if let found = Stuck.check(seen, picture), set.has(.stuck) { return found }
         if let found = Shift.check(seen, picture), set.has(.shift) { return found }

@@ -6,6 +6,8 @@ enum Shift: Rule {
     /// The stay must be this multiple of the longest, and last this long.
     private static let times = 3.0
     private static let lengthMin: Seconds = 2 * .hour
+    /// The distance must be this multiple of the largest step between two days, and of the sensor's step.
+    private static let stepTimes = 3.0
     /// A tap or an appliance rests within a part of W of its lowest value: below a part of its present one, or for a night.
     private static let restFrom: Seconds = 6 * .hour
     private static let restParts = (value: 0.15, width: 0.12)
@@ -14,6 +16,8 @@ enum Shift: Rule {
     static func check(_ seen: SeriesPicture.Observation, _ picture: borrowing SeriesPicture) -> Evidence? {
         guard let (value, level) = seen.shift, (value > level) == picture.isAbove else { return nil }
         let (low, longest) = (picture.usual.low, picture.memory.all[picture.sideRecord])
+        let step = max(picture.memory.all[.dayStep], picture.quantum)
+        guard abs(value - level) > stepTimes * step, !picture.wanders else { return nil }
         // People leave such things on for as long as they like.
         let rests = level < restParts.value * value || picture.memory.all[.notAbove] > restFrom
         if low >= 0, rests, level - low < restParts.width * picture.width { return nil }
@@ -22,6 +26,7 @@ enum Shift: Rule {
         let backAt = (value + level) / 2
         guard (picture.value > backAt) == (value > level) else { return nil }
         return Evidence(
-            cause: .far, reason: .shifted(value: value, usual: level), direction: value - level, backAt: backAt)
+            cause: .far, reason: .shifted(value: value, usual: level),
+            ratio: abs(value - level) / (Level.part * picture.width), direction: value - level, backAt: backAt)
     }
 }

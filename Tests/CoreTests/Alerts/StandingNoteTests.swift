@@ -50,6 +50,36 @@ struct StandingNoteTests {
         #expect(site.alarm?.isOver == false)
     }
 
+    @Test(arguments: [75.0, 90, 500]) func norDoesASecondBreach(value: Double) {
+        var site = Self.leakingMain(limitFor: 0)
+        let breach = [Double](repeating: value, count: 4)
+        let leak = (0..<12).map { (row: Int) -> Double in 9.1 + Double(row % 3) / 10 }
+        let told = Self.pass(breach + leak + breach + leak, &site)
+        #expect(told.filter { $0.has("event", #""end""#) || $0.has("occasion", #""first""#) }.map(\.text) == [])
+    }
+
+    @Test func aFreezerThatWasSeenTooWarmIsToldAgainWhenItThaws() {
+        var site = SiteBench()
+        func air(_ level: Double, days: Int) -> [Double] {
+            (0..<days * Self.stepsPerDay).map { (row: Int) -> Double in
+                let noise = Double(row % 5) / 10
+                return row % 24 < 2 ? 3 + noise : level + noise
+            }
+        }
+        site.owner.offset -= Int64(14 * Self.stepsPerDay) * Self.step
+        for value in air(-21, days: 14) {
+            site.owner.hear(value)
+            site.owner.now += Self.step
+        }
+        site.owner.wait(1)
+        site.owner.faults = []
+        #expect(Self.pass(air(-12, days: 1), &site).contains { $0.has("kind", #""shifted""#) })
+        site.see()
+        #expect(Self.pass(air(-12, days: 1), &site).isEmpty)
+        let told = Self.pass(air(1, days: 1), &site).filter { !$0.has("occasion", #""reminder""#) }
+        #expect(told.map { $0.has("kind", #""shifted""#) } == [true], "\(told.map(\.text))")
+    }
+
     @Test func norDoesItEndAnOlderAlarmInsideTheUsualRange() {
         var site = Self.main(leak: 0, limitFor: 0)
         let before = Self.pass((0..<8).map { 45 + Double($0) / 10 }, &site)
