@@ -29,8 +29,18 @@ extension StateCoder {
     }
 
     mutating func code(flags first: Bool, _ second: Bool, _ third: Bool, _ fourth: Bool) -> (Bool, Bool, Bool, Bool) {
+        var fifth = false
+        return code(flags: first, second, third, fourth, and: &fifth)
+    }
+
+    /// - Parameter fifth: 0.3 ignores it.
+    mutating func code(flags first: Bool, _ second: Bool, _ third: Bool, _ fourth: Bool, and fifth: inout Bool) -> (
+        Bool, Bool, Bool, Bool
+    ) {
         var byte: UInt8 = (first ? 1 : 0) | (second ? 2 : 0) | (third ? 4 : 0) | (fourth ? 8 : 0)
+        if fifth { byte |= 16 }
         code(&byte)
+        fifth = byte & 16 != 0
         return (byte & 1 != 0, byte & 2 != 0, byte & 4 != 0, byte & 8 != 0)
     }
 }

@@ -61,6 +61,15 @@ import Testing
         #expect(shares.mean < 0.06)
     }
 
+    /// 50 l/min, in a house that takes 0.4 m³ a day.
+    @Test(arguments: [60, 900, 3_600]) func aTotalInWholeCubicMetresShowsABurstWithinHours(interval: Int) {
+        var life = SeriesLife(every: interval)
+        life.live(hours: 41 * 24) { hours, _ in (425 + hours / 61 + 3 * max(0, hours - 40 * 24)).rounded(.down) }
+        let alarms = life.alarms.filter { $0.what == .far }
+        #expect(alarms.map { (960...963).contains($0.start) && $0.end == nil } == [true], "\(life.alarms)")
+        #expect(DetectorState(decoding: life.state.encoded()) == life.state)
+    }
+
     @Test func aMeterInWholeCubicMetresMayRestForWeeks() {
         var life = SeriesLife(every: 1_800)
         life.live(hours: 90 * 24) { hours, _ in

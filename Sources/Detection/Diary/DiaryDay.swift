@@ -21,7 +21,8 @@ struct DiaryDay {
         guard let tick else { return hours }
         var (flows, still) = (hours, 0)
         for (hour, mean) in (hours + [tick]).enumerated() {
-            guard mean != 0 else {
+            // A rise just after a full hour leaves a trace in the next.
+            guard abs(mean) >= tick / 2 else {
                 still += 1
                 continue
             }

@@ -31,6 +31,8 @@ struct Counter: Hashable, Sendable {
     private var rises: UInt8 = 0
     private var risesOfRun: UInt8 = 0
     private var hasJumped = false
+    /// The total rises by 1 at a time, and seldom. It gets a rate for each hour, because shorter ones show only 0 or that rise.
+    private var isCoarse = false
     /// The readings since `last` were all 0.
     private var wasZero = false
     /// Number of drops, other than resets, before the counter was recognised.
@@ -38,8 +40,9 @@ struct Counter: Hashable, Sendable {
 
     /// Minimum number and duration (in microseconds) of rises for a counter. No daily cycle rises for that long.
     private static let risesMin: UInt8 = 20
-    private static let slow = (rises: UInt8(3), time: Int64(48 * hour), total: 100.0)
     private static let risenFor: Int64 = 23 * 3_600_000_000
+    /// The same for a coarse meter, its least total, and the least mean time between its rises.
+    private static let slow = (rises: UInt8(3), time: Int64(48 * hour), total: 100.0, pause: hour / 2)
     /// A series with more drops than this is not a counter. If it rises for days, it is drifting.
     private static let fallsMax: UInt8 = 3
     /// A series that rose for less time may be a level that now falls again.
@@ -95,11 +98,16 @@ struct Counter: Hashable, Sendable {
         let passed = time.microseconds(since: baseTime)
         guard isKnown else {
             let hasRisen = falls <= Self.fallsMax && rises >= Self.risesMin && passed >= Self.risenFor
-            guard mayBegin, hasRisen || isSlowMeter(at: value, after: passed) else { return .plain }
+            // A house's meter would take weeks to rise as often as other counters must, and leave its range meanwhile.
+            let isSlow = falls == 0 && rises >= Self.slow.rises && passed >= Self.slow.time
+            guard mayBegin, hasRisen || (isSlow && isCoarse(at: value, after: passed)) else { return .plain }
+            isCoarse = isCoarse(at: value, after: passed)
             (isKnown, rate, rateMax) = (true, 0, 0)
             return restart(at: value, time, .changed)
         }
-        guard passed >= Self.beat else { return .wait }
+        guard passed >= Self.beat, !isCoarse || HourProfile.hour(of: time) != HourProfile.hour(of: baseTime) else {
+            return .wait
+        }
         // Single precision drops the rounding of the subtraction, so equal rises give equal rates.
         let new = EWMAResidual.bounded(Double(Float((value - base) / Double(passed) * Self.hour)))
         hasJumped = !hasJumped && rateMax > 0 && new > Self.jumpTimes * rateMax
@@ -110,11 +118,9 @@ struct Counter: Hashable, Sendable {
         return restart(at: value, time, .rate(new, span))
     }
 
-    /// Whether a large total has only ever risen by one, as that of a house in whole cubic metres does. It would take weeks
-    /// to rise as often as other counters must, and leave its range meanwhile.
-    @inline(__always) private func isSlowMeter(at value: Double, after passed: Int64) -> Bool {
-        falls == 0 && rises >= Self.slow.rises && passed >= Self.slow.time && base >= Self.slow.total
-            && value - base == Double(rises)
+    /// Whether a large total has risen only by 1 at a time and seldom, as one in whole cubic metres does.
+    @inline(__always) private func isCoarse(at value: Double, after passed: Int64) -> Bool {
+        base >= Self.slow.total && value - base == Double(rises) && Double(passed) >= Double(rises) * Self.slow.pause
     }
 
     private func isGap(until time: Instant, interval: Double) -> Bool {
@@ -161,7 +167,7 @@ struct Counter: Hashable, Sendable {
         coder.code(&rises)
         coder.code(&risesOfRun)
         coder.code(&falls)
-        let flags = coder.code(flags: isKnown, hasJumped, last != nil, wasZero)
+        let flags = coder.code(flags: isKnown, hasJumped, last != nil, wasZero, and: &isCoarse)
         (isKnown, hasJumped, last, wasZero) = (flags.0, flags.1, flags.2 ? value : nil, flags.3)
     }
 }
