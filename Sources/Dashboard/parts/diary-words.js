@@ -23,7 +23,7 @@ export function ofDiary(finding, measure) {
     case "creep": return t`${measure.word(side)} week after week since ${since}: ${now} in its quietest hour, up to then ${usually}`;
     case "starts": return t`starts ${count(Math.round(value))} times a day since ${since}, usually ${count(Math.round(before))} times`;
     case "run_length": return t`runs for ${spelled(value)} at a time since ${since}, usually for ${spelled(before)}`;
-    case "routine": return t`reached only ${now} around ${`${String(hour).padStart(2, "0")}:00`} on ${since}, usually ${usually}`;
+    case "routine": return t`reached only ${now} in the hour from ${`${String(hour).padStart(2, "0")}:00`} on ${since}, usually ${usually}`;
     case "timetable":
       if (measure.isTemperature || Math.abs(value - before) <= 0.1 * Math.abs(before)) return t`lacked its usual course on ${since}`;
       return t`${side === "above" ? t("did not rest as usual") : t("did not work as usual")} on ${since}: ${now} over the day, usually ${usually}`;

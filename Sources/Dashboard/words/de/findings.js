@@ -16,7 +16,7 @@ export const findings = {
   "{} week after week since {}: {} in its quietest hour, up to then {}": "seit {1} Woche für Woche {0}: {2} in der ruhigsten Stunde, vorher {3}",
   "starts {} times a day since {}, usually {} times": "startet seit {1} {0}-mal am Tag, sonst {2}-mal",
   "runs for {} at a time since {}, usually for {}": "läuft seit {1} jeweils {0} lang, sonst {2}",
-  "reached only {} around {} on {}, usually {}": "erreichte am {2} gegen {1} nur {0}, sonst {3}",
+  "reached only {} in the hour from {} on {}, usually {}": "erreichte am {2} in der Stunde ab {1} nur {0}, sonst {3}",
   "lacked its usual course on {}": "hatte am {} nicht den üblichen Verlauf",
   "did not rest as usual": "ruhte nicht wie sonst",
   "did not work as usual": "arbeitete nicht wie sonst",
