@@ -143,7 +143,10 @@ extension Serial {
             #expect(try starling("places", "calendar", "Office", "--file", file).contains("Fair"))
             try root.must("PATCH", path, #"{"name":"Bureau"}"#)
             try root.must("POST", "/data", reading)
-            try node.expect("its end") { try limitAlarms().map { $0["ended_because"] as? String } == ["unwatched"] }
+            // The off-delay alone takes a minute.
+            try node.expect("its end", within: .seconds(120)) {
+                try limitAlarms().map { $0["ended_because"] as? String } == ["unwatched"]
+            }
             #expect(try root.must("PATCH", path, #"{"open":"mon-fri"}"#)["loses_total"] as? Int == 1)
             #expect(try root.ask("PATCH", path, #"{"holidays":["25.12.2027"]}"#).status == 400)
         }
