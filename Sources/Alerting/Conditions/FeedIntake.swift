@@ -14,13 +14,7 @@ enum FeedIntake {
         let entries = book.lines[line]
         let open = entries.last { !$0.isOver && !$0.episode.isOnOtherSide(of: episode) }
         if let end = episode.end {
-            // A feed that lags may date the last part of an ended alarm by a clock that was ahead. That is no return.
-            let gaps = entries.compactMap { $0.episode.end?.microseconds(since: end).magnitude }
-            if end < episode.start, open == nil, gaps.contains(where: { $0 <= book.limits.feedLagMax }) { return }
-            // The store may be ahead of the feed in a backlog, and have given the alarm a later breach already.
-            if let since = open?.episode.limitSince, episode.start <= end, end < since, since <= step.time { return }
-            // An owner with an outdated state has only found the reading with which the known silence begins.
-            if episode.kind == .silence, episode.start < end, end == open?.alert.through { return }
+            guard !isOutdated(end, of: episode, open: open, among: entries, book.limits, at: step.time) else { return }
             guard let open, open.standing?.start == episode.start,
                 !open.isSame(episode) || open.isPast(episode) || end < episode.start
             else {
@@ -65,6 +59,22 @@ enum FeedIntake {
         where !entry.isOver && !entry.episode.isOnOtherSide(of: episode) {
             book.mark(at: index, in: line) { $0.standing = AlertEntry.Standing(start: episode.start, at: step.moment) }
         }
+    }
+
+    /// Whether the book knows more than this end tells.
+    private static func isOutdated(
+        _ end: Instant, of episode: AnomalyEpisode, open: AlertEntry?, among entries: [AlertEntry],
+        _ limits: AlertLimits, at time: Instant
+    ) -> Bool {
+        guard let open else {
+            // A feed that lags may date the last part of an ended alarm by a clock that was ahead. That is no return.
+            return end < episode.start
+                && entries.contains { $0.episode.end?.microseconds(since: end).magnitude ?? .max <= limits.feedLagMax }
+        }
+        // The store may be ahead of the feed in a backlog, and have given the alarm a later breach already.
+        if let since = open.episode.limitSince, episode.start <= end, end < since, since <= time { return true }
+        // An owner with an outdated state has only found the reading with which the known silence begins.
+        return episode.kind == .silence && episode.start < end && end == open.alert.through
     }
 
     /// No reading follows one that its owner has taken back, so that turn itself ends the alarm.

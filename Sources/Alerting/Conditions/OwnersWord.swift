@@ -51,7 +51,8 @@ struct OwnersWord {
                 && !context.holdsLimits(condition.row)
         }
         // A breach that began after the end is a return of the alarm, unless the alarm has taken it up already.
-        return since <= end || end <= breach || condition.isBehind
+        // An alarm from a clock that had no date seems to begin before every past fault.
+        return since <= end || end <= breach || condition.isBehind || entry.alert.through < LogClock.datedFrom
             || end.microseconds(since: step.time) > Alert.aheadMax
     }
 
@@ -164,8 +165,13 @@ struct OwnersWord {
         if isRepeat, episode.kind == .anomaly, episode.end == nil, book.context.isUnguarded(episode.series) {
             return true
         }
-        guard episode.end == nil, let condition = conditions.all[episode.series] else { return false }
+        guard let condition = conditions.all[episode.series] else { return false }
         let hasSwung = episode.kind == .anomaly && book.context.isOnOtherSide(condition.row.metric.value, of: episode)
+        // A clock that went back passes the stored readings again. None can lie in a breach of the other side.
+        if hasSwung, condition.isBehind, !isUntaken, condition.breachedSince ?? .distantFuture < episode.start {
+            return true
+        }
+        guard episode.end == nil else { return false }
         guard condition.row.metric.time < episode.start else {
             return isRepeat && hasSwung && !book.lines[AlertLine(episode)].contains { !$0.isOver && $0.isSame(episode) }
         }

@@ -150,7 +150,7 @@ struct Messenger: Hashable, Sendable {
         }
         // The operator saw the worst reading of all. A milder present one is no move.
         if let seen = own.acknowledgement, let value = seen.value, !entry.episode.hasGoneFurther(than: value),
-            !isWorseThanTold(entry, to: book.context.settings.targets)
+            !isWorseThanTold(entry, before: seen.at, to: book.context.settings.targets)
         {
             own.acknowledgement = Alarm.Acknowledgement(
                 by: seen.by, at: seen.at, note: seen.note, priority: seen.priority,
@@ -160,11 +160,15 @@ struct Messenger: Hashable, Sendable {
     }
 
     /// Whether a worse value has a lower score than the alarm's, as under a less urgent limit, and is still news to a target.
-    private func isWorseThanTold(_ entry: AlertEntry, to targets: [AlertTarget]) -> Bool {
+    /// A value that any target had been told before the alarm was seen is part of what was seen.
+    private func isWorseThanTold(_ entry: AlertEntry, before seen: Instant, to targets: [AlertTarget]) -> Bool {
         guard let present = entry.present, present.isWorse(than: entry.episode.value, times: 1) else { return false }
-        return targets.compactMap { outbox.conversations[entry.episode.id][$0.id] }.contains {
-            $0.lastWord?.value.map { present.isWorse(than: $0, times: Alarm.worseTimesSeen) } == true
+        let words = targets.compactMap { outbox.conversations[entry.episode.id][$0.id]?.lastWord }
+        func isWorse(than word: AlertDelivery) -> Bool? {
+            word.value.map { present.isWorse(than: $0, times: Alarm.worseTimesSeen) }
         }
+        return words.contains { isWorse(than: $0) == true }
+            && !words.contains { isWorse(than: $0) == false && $0.state == .delivered && $0.created <= seen }
     }
 
     /// - Parameter stored: The alert as it is stored. The plan's may describe a later reading.

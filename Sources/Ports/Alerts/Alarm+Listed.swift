@@ -71,8 +71,9 @@ extension Alarm {
             // Joined, an active alarm would take the end of one that only seems to be as recent: a silence that a late
             // reading cancelled, or an alarm from before the clock went back.
             if isOver, other.episode.end == nil, alert.through >= other.through { return false }
-            // Joined, a more urgent alarm that is over would vanish.
-            if !isOver, other.episode.end != nil, other.priority > alert.priority { return false }
+            // Joined, an alarm that is over would vanish in one that is less urgent, or of no limit.
+            let isGraver = other.priority > alert.priority || (other.what == .limit && alert.what != .limit)
+            if !isOver, other.episode.end != nil, isGraver { return false }
             return alert.episode.isFollowed(by: other.episode, score: alert.episode.score)
         }
         return other.episode.start.microseconds(since: alert.through) <= Self.twinsApartMax

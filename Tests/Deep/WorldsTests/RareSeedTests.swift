@@ -24,6 +24,21 @@ import Testing
     @Test(arguments: [920_110, 920_113, 920_298])
     func aRiseFromBeforeWorkIsTold(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed, hasVat: false)) }
 
+    @Test func aValueThatWasToldBeforeSeenIsSeen() {
+        expectNoFinding(in: OracleWorld(seed: 1_818_664, hasReader: true))
+    }
+
+    @Test func anOldFaultEndsNoAlarmOfAClockWithoutADate() { expectNoFinding(in: OracleWorld(seed: 1_812_309)) }
+
+    @Test func aLearnedAlarmHidesNoBrokenLimitInTheList() {
+        expectNoFinding(in: OracleWorld(seed: 1_812_719, savesSeldom: true))
+    }
+
+    @Test(arguments: [(1_839_533, false), (1_846_087, true)] as [(UInt64, Bool)])
+    func aClockThatPassesAnOldFaultAgainRaisesNoAlarm(seed: UInt64, savesSeldom: Bool) {
+        expectNoFinding(in: OracleWorld(seed: seed, savesSeldom: savesSeldom))
+    }
+
     @Test func aRemovedReceiverKeepsNoFaultFromTheOthers() { expectNoFinding(in: OracleWorld(seed: 938_492)) }
 
     @Test func aSenderThatIsBackWaitsForNoFinishedMessage() { expectNoFinding(in: OracleWorld(seed: 1_010_735)) }
