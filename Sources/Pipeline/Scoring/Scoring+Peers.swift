@@ -8,7 +8,8 @@ import Telemetry
 /// Compares series with their peers: a family on its device's owner, and a labelled group on the owner of its slot.
 extension Scoring {
     package func use(_ names: NameCatalogue) {
-        (self.names, models.roles, saving.hasNewRules) = (names, names.roles, true)
+        if names != self.names { saving.hasNewRules = true }
+        (self.names, models.roles) = (names, names.roles)
         models.peers.use(names.peers)
         labelled.use(names.peers, now: clock.moment)
     }

@@ -146,8 +146,6 @@ package protocol ReadingStore: Sendable {
 extension ReadingStore {
     package var troubles: [StoreTrouble] { [] }
 
-    package func latest(in slots: [Slot]) async throws(StoreError) -> [LatestRow] { try await saved(in: slots).rows }
-
     package func outline(
         of series: Series, from: Instant, to: Instant, points: Int
     ) async throws(StoreError) -> [HistoryPoint]? { nil }

@@ -37,7 +37,7 @@ extension ConformanceCase {
         let listed = try await store.series(in: [Slot(of: series[0].device)])
         #expect(listed.map(\.isRetired) == [true] && listed.map(\.retiredWith) == [Make.time(0)])
         #expect(try await store.deletions() == 1)
-        #expect(try await store.latest(in: series.map { Slot(of: $0.device) }) == [])
+        #expect(try await store.saved(in: series.map { Slot(of: $0.device) }).rows == [])
         #expect(try await store.wholeHistory(of: series[0]).count == 1)
         #expect(try await store.audit(limit: 1).map(\.decision) == [.retire])
         let silences = try await store.silences(AnomalyQuery(from: .distantPast, to: .distantFuture, limit: 9))
@@ -46,7 +46,7 @@ extension ConformanceCase {
         _ = try await store.restore(series[1].device)
         #expect(try await store.devices(after: nil, limit: 9).map(\.isRetired) == [false, false, true])
         #expect(try await Array(store.retiredDevices(limit: 9).keys) == [series[2].device])
-        let rows = try await store.latest(in: series.map { Slot(of: $0.device) })
+        let rows = try await store.saved(in: series.map { Slot(of: $0.device) }).rows
         #expect(
             rows.map(\.series).sorted() == [series[0], series[1]], "a series that has not reported again is still known"
         )

@@ -34,7 +34,7 @@ extension ConformanceCase {
         for series in gone { #expect(try await store.historyIfKnown(of: series) == nil) }
         #expect(try await store.device(gone[0].device) == nil)
         #expect(try await store.devices(after: nil, limit: 10).map(\.device) == [kept.device])
-        #expect(try await store.latest(in: Make.allSlots).map(\.series) == [kept])
+        #expect(try await store.saved(in: Make.allSlots).rows.map(\.series) == [kept])
         for device in [nil, gone[0].device] {
             let query = AnomalyQuery(from: .distantPast, to: .distantFuture, device: device, limit: 100)
             #expect(try await store.anomalies(query).count == (device == nil ? 3 : 0))
@@ -56,7 +56,7 @@ extension ConformanceCase {
         #expect(try await store.historyIfKnown(of: series) == nil)
         #expect(try await store.device(series.device) == nil)
         try await store.flush(latest: [Make.latest(series, 2)])
-        #expect(try await store.latest(in: Make.allSlots).isEmpty)
+        #expect(try await store.saved(in: Make.allSlots).rows.isEmpty)
     }
 
     private static func welcome(_ store: any ReadingStore) async throws {

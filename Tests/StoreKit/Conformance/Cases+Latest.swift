@@ -22,7 +22,7 @@ extension ConformanceCase {
         ]
         for step in steps {
             try await store.flush(latest: [Make.latest(series, step.seconds, step.value)])
-            #expect(try await store.latest(in: [Slot(of: series.device)]).map(\.value) == [step.expected])
+            #expect(try await store.saved(in: [Slot(of: series.device)]).rows.map(\.value) == [step.expected])
         }
     }
 
@@ -44,7 +44,7 @@ extension ConformanceCase {
                 series: series, time: Make.time(step.says), value: step.value, verdict: Make.normal,
                 lastHeard: Make.time(step.heard), usualInterval: 1_000_000, state: [])
             try await store.flush(latest: [row])
-            #expect(try await store.latest(in: [Slot(of: series.device)]).map(\.value) == [step.expected])
+            #expect(try await store.saved(in: [Slot(of: series.device)]).rows.map(\.value) == [step.expected])
         }
     }
 
@@ -56,7 +56,7 @@ extension ConformanceCase {
             var choice = ReadingChoice(series, in: Make.time(second)..<Make.time(second + 1))
             choice.includesLatest = includesLatest
             #expect(try await store.delete(choice) == 1)
-            #expect(try await store.latest(in: [Slot(of: series.device)]).isEmpty == includesLatest)
+            #expect(try await store.saved(in: [Slot(of: series.device)]).rows.isEmpty == includesLatest)
         }
     }
 
@@ -68,7 +68,7 @@ extension ConformanceCase {
         rows[1].replacesThrough = Make.time(100)
         rows[2].replacesThrough = Make.time(99)
         try await store.flush(latest: rows.reversed())
-        let stored = try await store.latest(in: [Slot(of: series[0].device)]).sorted { $0.series < $1.series }
+        let stored = try await store.saved(in: [Slot(of: series[0].device)]).rows.sorted { $0.series < $1.series }
         #expect(stored.map(\.value) == [1, 2, 1])
     }
 
@@ -78,7 +78,7 @@ extension ConformanceCase {
         try await store.flush(latest: [
             Make.latest(Make.series("d", "b"), 1), Make.latest(known, 1), Make.latest(Make.series("e"), 1),
         ])
-        #expect(try await store.latest(in: Make.allSlots).map(\.series) == [known])
+        #expect(try await store.saved(in: Make.allSlots).rows.map(\.series) == [known])
         #expect(try await store.device(DeviceID(unchecked: "e")) == nil)
         try await store.flush(latest: [])
     }
@@ -87,15 +87,15 @@ extension ConformanceCase {
         let rows = (0..<20).map(latestRow)
         try await store.append(rows.map { Reading(series: $0.series, time: $0.time, value: $0.value) })
         try await store.flush(latest: rows)
-        #expect(Set(try await store.latest(in: Make.allSlots)) == Set(rows))
+        #expect(Set(try await store.saved(in: Make.allSlots).rows) == Set(rows))
         for row in rows {
             let slot = Slot(of: row.series.device)
             let expected = rows.filter { Slot(of: $0.series.device) == slot }
-            #expect(Set(try await store.latest(in: [slot, slot])) == Set(expected))
+            #expect(Set(try await store.saved(in: [slot, slot]).rows) == Set(expected))
         }
-        #expect(try await store.latest(in: []).isEmpty)
+        #expect(try await store.saved(in: []).rows.isEmpty)
         let none = Make.allSlots.filter { slot in !rows.contains { Slot(of: $0.series.device) == slot } }
-        #expect(try await store.latest(in: none).isEmpty)
+        #expect(try await store.saved(in: none).rows.isEmpty)
     }
 
     private static func latestRow(_ number: Int) -> LatestRow {
@@ -126,6 +126,6 @@ extension ConformanceCase {
         let series = (0..<4_500).map { Make.series("d\($0)") }
         try await store.append(series.map { Make.reading($0, 0) })
         try await store.flush(latest: series.map { Make.latest($0, 1) })
-        #expect(try await store.latest(in: Make.allSlots).count == 4_500)
+        #expect(try await store.saved(in: Make.allSlots).rows.count == 4_500)
     }
 }

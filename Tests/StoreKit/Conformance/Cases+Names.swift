@@ -53,7 +53,7 @@ extension ConformanceCase {
         }
         try await store.append(latest.map { Make.reading($0.series, 1) })
         try await store.flush(latest: latest)
-        let rows = try await store.latest(in: [Slot(of: series.device)])
+        let rows = try await store.saved(in: [Slot(of: series.device)]).rows
         #expect(Set(rows) == Set(latest))
     }
 

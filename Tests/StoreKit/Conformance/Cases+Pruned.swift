@@ -225,7 +225,7 @@ extension ConformanceCase {
         func check(_ note: Comment) async throws {
             let devices = try await store.devices(after: nil, limit: 2_000)
             #expect(Set(devices.map(\.device)) == Set(rest.map(\.device)), note)
-            #expect(Set(try await store.latest(in: Make.allSlots).map(\.series)) == rest, note)
+            #expect(Set(try await store.saved(in: Make.allSlots).rows.map(\.series)) == rest, note)
             let query = AnomalyQuery(from: .distantPast, to: .distantFuture, limit: 10_000)
             #expect(Set(try await store.anomalies(query).map(\.series)) == rest, note)
             #expect(Set(try await store.silences(query).map(\.series)) == rest, note)

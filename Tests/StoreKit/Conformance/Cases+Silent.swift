@@ -233,7 +233,7 @@ extension ConformanceCase {
         let series = Make.series("d0")
         try await store.flush(latest: [Make.latest(series, 7, 7, isHeard: false)])
         // The row is written although it does not count as device activity.
-        #expect(try await store.latest(in: [Slot(of: series.device)]).map(\.value) == [7])
+        #expect(try await store.saved(in: [Slot(of: series.device)]).rows.map(\.value) == [7])
         let devices = try await store.devices(after: nil, limit: 10)
         #expect(devices.map(\.isHidden) == [true, true])
         #expect(devices.map(\.lastHeard) == times)

@@ -56,7 +56,7 @@ struct StoreMoveTests {
         let query = AnomalyQuery(from: .distantPast, to: .distantFuture, limit: 100)
         #expect(try await moved.anomalies(query) == source.anomalies(query))
         #expect(try await moved.devices(after: nil, limit: 9) == source.devices(after: nil, limit: 9))
-        #expect(try await moved.latest(in: Make.allSlots) == source.latest(in: Make.allSlots))
+        #expect(try await moved.saved(in: Make.allSlots).rows == source.saved(in: Make.allSlots).rows)
         #expect(try await moved.checkpoints() == source.checkpoints())
         #expect(try await moved.audit(limit: 9) == source.audit(limit: 9))
         #expect(try await moved.append([Make.reading(Make.series("new"), 2)]).isBalanced)

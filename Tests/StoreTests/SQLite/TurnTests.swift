@@ -84,7 +84,7 @@ struct TurnTests {
         // The write lock is released only after these reads have returned.
         #expect(try await store.checkpoints() == [row])
         #expect(try await store.devices(after: nil, limit: 10) == [])
-        #expect(try await store.latest(in: [Slot(of: SQLiteWork.series(0).device)]) == [])
+        #expect(try await store.saved(in: [Slot(of: SQLiteWork.series(0).device)]).rows == [])
         turn.release()
         #expect(try await writing.stored == UInt64(SQLiteWork.readingsPerStep))
         await store.close()
