@@ -13,6 +13,8 @@ struct RoutedHandlers: Endpoints {
             throw Problem.badParameter("dry_run", "is not offered here, and nothing was done: leave it out to go ahead")
         }
         guard let handler = action.handler else { throw Problem.unknownPath }
+        // Senders and health checks, which come all day, read nothing from the store.
+        if action.operation.scope ?? .ingest != .ingest { await handlers.node.intake.storeHeld() }
         var handlers = handlers
         if !call.caller.places.isEmpty { handlers.node = PlaceView(handlers.node, places: call.caller.places) }
         let answer =

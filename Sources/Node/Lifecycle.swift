@@ -64,6 +64,7 @@ struct Lifecycle {
         // A store that has opened will most likely give the plant at a later try.
         let isWorthWaiting = isPrepared ? !plantKeeper.names.isKnown : neighbourhood?.seeds.isEmpty == false
         if isWorthWaiting { flock = await waitForPlant(of: flock) }
+        if isPrepared { await HeldReadings(of: ingest).storeInherited() }
         if let flock {
             await belong(to: flock)
             standing.note(stage: "joining the flock")

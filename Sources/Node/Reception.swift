@@ -22,6 +22,7 @@ struct Reception: IntakeService {
         ingest.offer(batch, answer: answer)
     }
     func precedeCommits(with work: (@Sendable ([Instant]) async -> Void)?) { ingest.precedeCommits(with: work) }
+    func storeHeld() async { await HeldReadings(of: ingest).store() }
     func refusal(waited: Int64) -> AcceptError? { ingest.refusal(waited: waited) }
     func refuseForOverload() -> AcceptError { ingest.refuseForOverload() }
     func countRejected(_ readings: Int) { rejected.add(readings) }

@@ -51,6 +51,7 @@ struct ScoringChores {
     }
 
     private func flushLatest() async {
+        await scoring.whenLocal { StateSaving.follow(HeldReadings(of: ingest), on: $0) }
         while await Metronome.pause(for: Self.flushPeriod) {
             await scoring.whenLocal { await $0.flush(maySkip: true) }
         }

@@ -91,6 +91,7 @@ final class FakeNode: NodeStandIn {
     }
 
     func refusal(waited: Int64) -> AcceptError? { now.busy }
+    func storeHeld() async {}
     func precedeCommits(with work: (@Sendable ([Instant]) async -> Void)?) { beforeCommit.withLock { $0 = work } }
     func refuseForOverload() -> AcceptError { .overloaded(retryAfterSeconds: 1) }
 

@@ -32,6 +32,9 @@ package struct BacklogAge: Hashable, Sendable {
         }
     }
 
+    /// Every reading that was accepted up to this moment is stored.
+    package mutating func note(storedThrough moment: Moment) { (storedThrough, mark) = (moment, nil) }
+
     /// The age in microseconds, or `Int64.max` until the store has caught up once.
     package func age(now: Moment) -> Int64 {
         storedThrough.map { max(0, now.microseconds - $0.microseconds) } ?? .max

@@ -1,3 +1,4 @@
+import Ports
 package import Telemetry
 
 /// An in-memory readings record of the log that is accepted but not yet stored.
@@ -23,6 +24,7 @@ package struct IngestEntry: Hashable, Sendable {
 
     package var end: LogPosition { position + readings.count }
     package var isComplete: Bool { unscoredCount == 0 }
+    var scored: ScoredBatch { ScoredBatch(position: position, readings: readings, verdicts: verdicts) }
 
     /// Returns a subrange of a fully scored entry.
     fileprivate func slice(_ range: Range<Int>) -> IngestEntry {
@@ -72,6 +74,22 @@ package struct EntryWindow: Hashable, Sendable {
         slots[head] = entry.slice(count..<entry.readings.count)
         if keepsHead { slots.insert(entry.slice(0..<count), at: head) } else { readingsCount -= count }
     }
+
+    /// How many entries from the front fit into one transaction, and how many readings they have.
+    func storable(readingsMax most: Int) -> (count: Int, readings: Int) {
+        var (taken, readings) = (0, 0)
+        while taken < count, self[taken].isComplete, readings < most {
+            // An entry that would exceed the limit waits for the next transaction, unless it is the first.
+            guard taken == 0 || readings + self[taken].readings.count <= most else { break }
+            guard taken == 0 || self[taken].position == self[taken - 1].end else { break }
+            readings += self[taken].readings.count
+            taken += 1
+        }
+        return (taken, readings)
+    }
+
+    /// Where the first entry that lacks a verdict begins.
+    var firstUnscored: LogPosition? { slots[head...].first { !$0.isComplete }?.position }
 
     /// Returns the entries of a failed transaction to the front, in order.
     package mutating func putBack(_ entries: [IngestEntry]) {

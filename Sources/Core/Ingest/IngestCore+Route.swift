@@ -95,6 +95,7 @@ extension IngestCore {
         hasRing = true
         guard isFirst || next != ring else { return }
         ring = next
+        if ring.owners.count > 1 { hold.end() }
         let waiting = queues.values.flatMap(\.chunks) + ownerless + held
         var kept: [Owner: CallQueue] = [:]
         for owner in ring.owners {

@@ -74,6 +74,19 @@ extension IngestCore {
     /// Whether startup is complete and batches are appended without being held.
     package var isRunning: Bool { phase == .running && failure == nil }
 
+    /// Whether the next readings to store wait in the `CommitHold`.
+    package var isHolding: Bool { window.first.map(hold.holds) == true && committing.isEmpty }
+
+    /// Whether the store has all readings, or all that it lacks are held. The core then has no deadline of less than a second.
+    package var isAtRest: Bool {
+        isRunning && (checkpoint?.position == end || isHolding && hold.lookedThrough == end && verdictRecords.isEmpty)
+    }
+
+    /// Whether the store has every reading up to the first that lacks a verdict.
+    package var hasStoredScored: Bool {
+        isRunning && checkpoint.map { $0.position >= window.firstUnscored ?? end } == true
+    }
+
     /// Number of accepted entries that are neither stored nor evicted yet.
     package var entriesInMemory: Int { window.count + committing.count }
 

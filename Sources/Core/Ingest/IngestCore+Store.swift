@@ -16,6 +16,7 @@ extension IngestCore {
     }
 
     mutating func storeNext(_ now: Moment, _ effects: inout [Effect]) {
+        hold.look(at: window)
         switch store {
         case .reading, .committing, .rehearsing:
             return
@@ -53,27 +54,17 @@ extension IngestCore {
         guard let first = window.first, first.isComplete else { return }
         // A checkpoint inside an entry means that another writer moved it.
         guard first.position == row.position else { return retire(.rowMisplaced) }
-        let isDue = first.since.advanced(byMicroseconds: limits.commitDelay) <= now
+        let isDue = hold.isDue(first, now)
         // This runs on every event, so do not scan the window until a transaction is possible.
         guard isDue || isDraining || end - first.position >= UInt64(limits.commitReadingsMax) else { return }
         let most = commitMax
         if search.readingsMax != nil { window.cutFirst(at: first.position + most, keepsHead: true) }
-        var count = 0
-        var readings = 0
-        while count < window.count, window[count].isComplete, readings < most {
-            // An entry that would exceed the limit waits for the next transaction, unless it is the first.
-            guard count == 0 || readings + window[count].readings.count <= most else { break }
-            guard count == 0 || window[count].position == window[count - 1].end else { break }
-            readings += window[count].readings.count
-            count += 1
-        }
+        let (count, readings) = window.storable(readingsMax: most)
         // The transaction cannot grow: it reached the limit, or the next entry is not adjacent.
         let isFull = count < window.count && window[count].isComplete
         guard isFull || isDue || isDraining || readings >= min(most, limits.commitReadingsMax) else { return }
         committing = (0..<count).map { _ in window.removeFirst() }
-        let batches = committing.map {
-            ScoredBatch(position: $0.position, readings: $0.readings, verdicts: $0.verdicts)
-        }
+        let batches = committing.map(\.scored)
         let last = committing[count - 1].end
         commit(
             StoreTransaction(
@@ -234,8 +225,8 @@ extension IngestCore {
             effects.append(.refuse(group.requests, .overloaded(retryAfterSeconds: limits.busyRetryAfterSeconds)))
         }
         for index in copying.held.indices { copying.held[index].end = end }
-        claimedReach = nil
-        phase = .starting
+        hold.start(at: end)
+        (claimedReach, phase) = (nil, .starting)
         checkpoint = nil
         window = EntryWindow()
         unscoredReadings = 0

@@ -140,6 +140,7 @@ package struct IngestCore: Hashable, Sendable {
     package internal(set) var claimedReach: LogPosition?
     var rowSeenAt = Moment(microseconds: .min)
     var retireAgainAt = Moment(microseconds: .min)
+    package internal(set) var hold: CommitHold
     var backfill: Backfill?
     var replay = Replay()
     var search = RefusalSearch()
@@ -171,7 +172,7 @@ package struct IngestCore: Hashable, Sendable {
         source = takeover?.source ?? LogSource(log, of: node ?? "", writer: writer)
         isOwn = takeover == nil
         copying = Copying(policy: copies)
-        stored = log.base
+        (stored, hold) = (log.base, CommitHold(limits, isOwnLog: isOwn))
         (self.log, base, end) = (log.id, log.base, log.end)
         storeRetryDelay = limits.storeRetryFirst
     }
@@ -208,6 +209,7 @@ package struct IngestCore: Hashable, Sendable {
         case .logReadFailed(let purpose, let id): if id == log || purpose == .copy { logReadFailed(purpose, now) }
         case .retireFailed(let cause): retireFailed(cause, now, &effects)
         case .logFailed(let message): closeLog(message, &effects)
+        case .asked: hold.ask(after: window.first, through: end, now)
         case .drain: isDraining = true
         case .tick:
             expireCalls(now)

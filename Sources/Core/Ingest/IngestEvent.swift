@@ -2,8 +2,8 @@ package import Ports
 package import Telemetry
 
 extension IngestCore {
-    /// Inputs from the driver. All except `started`, `offered`, `written`, `ring`, `keepers`, `drain` and `tick` complete
-    /// an effect.
+    /// Inputs from the driver. All except `started`, `offered`, `written`, `ring`, `keepers`, `asked`, `drain` and `tick`
+    /// complete an effect.
     package enum Event: Hashable, Sendable {
         /// The log is open.
         case started(OpenLog)
@@ -45,6 +45,8 @@ extension IngestCore {
         case retireFailed(AppendFailure)
         /// The log could not be renamed or is closed: nothing is accepted any more.
         case logFailed(String)
+        /// Somebody wants to read the store, so the `CommitHold` lets go.
+        case asked
         /// Stop accepting, and store the remaining readings without waiting to fill a transaction.
         case drain
         case tick

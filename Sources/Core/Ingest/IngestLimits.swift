@@ -55,6 +55,8 @@ package struct IngestLimits: Hashable, Sendable {
     package var refusedRunTimeout: Int64 = 300_000_000
     /// How long a reading waits for others to fill its transaction, in microseconds.
     package var commitDelay: Int64 = 200_000
+    /// The same for calm readings on a node that alone reads its store (`CommitHold`). With 0 they get `commitDelay`.
+    package var calmCommitDelay: Int64 = 0
     /// Call timeout in microseconds. It exceeds the slowest healthy call, one to a slot that is warming up.
     package var callDeadline: Int64 = 4_000_000
     /// The timeout of a call with history, which may wait for many first models. Owners cache verdicts for longer.

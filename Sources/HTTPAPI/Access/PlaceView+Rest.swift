@@ -9,6 +9,7 @@ extension PlaceView {
     var localClock: LocalClock { node.archive.localClock }
     var unreadiness: String? { node.status.unreadiness }
     func receiptTime() -> Instant { node.receiptTime() }
+    func storeHeld() async { await node.intake.storeHeld() }
     func vitals() async -> NodeVitals { await node.status.vitals() }
     func ledgerOfFlock() async -> FlockLedger { await node.status.ledgerOfFlock() }
 

@@ -23,7 +23,7 @@ package final class Route: Hashable, Sendable {
     package struct Operation: Sendable {
         package let method: HTTPRequest.Method
         /// Nil if the operation needs no key.
-        let scope: Scope?
+        package let scope: Scope?
         /// Whether `Intake` reads the body, on the event loop if it is small.
         let takesReadings: Bool
 

@@ -33,7 +33,7 @@ package final class StoreGuard: TroubleSource {
         guard let store = store.continuity else { return nil }
         state = Mutex(State(split: StoreSplit(isFile: isFile)))
         let (memory, deeds) = folder.open()
-        watch = StoreWatch(node: node, store: store, home: folder, memory: memory, deeds: deeds)
+        watch = StoreWatch(node: node, store: store, home: folder, memory: memory, deeds: deeds, isFile: isFile)
         (self.node, self.store, self.log, self.clock) = (node, store, log, clock)
         // If the store is away, only the memory tells which segments may give way to new readings.
         if let sight = memory?.sight { log.note(stored: sight.position, of: sight.log) }

@@ -37,7 +37,7 @@ extension Ingest {
         condition.isLogFull = isLogFull && !isDiskFull
         let (position, isTraining) = (core.checkpoint?.position, training.isTraining(now: clock.moment))
         condition.isStalled =
-            exchange(&lookedAt, with: position) == position && core.ledger.pending > 0 && backlog() > Self.stalledAfter
+            exchange(&lookedAt, with: position) == position && core.ledger.pending > 0 && delay() > Self.stalledAfter
             && !isTraining
         ownerWatch.keep(only: core.ring.owners)
         condition.unansweringOwners = ownerWatch.unanswering.map(\.name)

@@ -15,8 +15,10 @@ package actor Ingest {
     var core: IngestCore
     let log: IngestLog
     let store: any ReadingStore
+    /// The store, if the core may hold readings back from it.
+    let sparing: (any SparingStore)?
     let node: String
-    let clock: SystemClock
+    nonisolated let clock: SystemClock
     let logger: Logger
     /// Resolves an owner's actor; throws if it is unreachable.
     let scoring: @Sendable (Owner) throws -> Scoring
@@ -61,7 +63,10 @@ package actor Ingest {
     var isLogFull = false
     /// Whether retiring the log failed for lack of room, so that this is logged once.
     var isRetirementStuck = false
-    private var backlogAge = BacklogAge()
+    var backlogAge = BacklogAge()
+    /// Whether the store has been told that it lacks held readings, and when the core last held any.
+    var isHolding = false
+    var heldAt: Moment?
     private var refusedAt: Moment?
     private var steppedAt: Moment?
     private var isStarted = false
@@ -82,7 +87,7 @@ package actor Ingest {
         scoring: @escaping @Sendable (Owner) throws -> Scoring
     ) {
         self.log = log
-        self.store = store
+        (self.store, sparing) = (store, limits.calmCommitDelay > 0 ? store as? any SparingStore : nil)
         self.node = node
         self.clock = clock
         self.logger = logger
@@ -120,13 +125,12 @@ package actor Ingest {
     }
 
     private func tick() -> Bool {
-        step(.tick)
+        step(isHolding && sparing?.isAwaited == true ? .asked : .tick)
         lookAtBacklog()
         return !isAtRest
     }
 
-    /// Whether no client waits, and the store has all readings. The core then has no deadline of less than a second.
-    private var isAtRest: Bool { requests.isEmpty && core.isRunning && core.checkpoint?.position == core.end }
+    private var isAtRest: Bool { requests.isEmpty && core.isAtRest }
 
     /// Returns when the batch is synced to this node's disk, and to a peer's if `--copies` asks for that. The node's own
     /// readings come this way, and their history does not wait for room: what they are derived from has waited.
@@ -197,20 +201,10 @@ package actor Ingest {
 
     package func use(_ names: @Sendable () -> NameCatalogue) { core.use(names()) }
 
-    /// An upper bound of the age of the oldest unstored reading, in microseconds.
-    package func backlog() -> Int64 {
-        lookAtBacklog()
-        return backlogAge.age(now: clock.moment)
-    }
-
     /// Whether this node refuses readings, or did in the last `time` microseconds, so devices may only seem silent.
     package func refuses(within time: Int64) -> Bool {
         guard core.isRunning, !hasRefused.load(ordering: .relaxed) else { return true }
         return refusedAt.map { clock.moment.microseconds - $0.microseconds < time } ?? false
-    }
-
-    private func lookAtBacklog() {
-        backlogAge.look(end: core.end, stored: core.checkpoint?.position, now: clock.moment)
     }
 
     package var isRunning: Bool { core.isRunning }
@@ -273,6 +267,7 @@ package actor Ingest {
             }
         }
         if !isAtRest { ticker.stir() }
+        showHold(now)
         busyFrom.store(core.busyFrom?.microseconds ?? .max, ordering: .relaxed)
         hasKeeper.store(core.hasKeeper, ordering: .relaxed)
         if hasRefused.exchange(false, ordering: .relaxed) { refusedAt = clock.moment }

@@ -5,7 +5,7 @@ import Ports
 import Telemetry
 
 /// Moves an owner's states to the store, and back.
-struct StateSaving {
+package struct StateSaving {
     /// What a flush must store.
     enum Extent {
         case all
@@ -17,6 +17,7 @@ struct StateSaving {
 
     /// Limits, names or models have changed, so a replay would judge the unsaved readings by the wrong ones.
     var hasNewRules = false
+    private var held: HeldReadings?
     private var nextSlot = 0
 
     /// A periodic flush that has this many rows skips the further series whose saving can wait.
@@ -24,10 +25,14 @@ struct StateSaving {
     /// A flush encodes and writes about this many rows at a time, which bounds its memory.
     private static let partRows = 5_000
 
+    /// A state never reaches the store long before its readings.
+    package static func follow(_ held: HeldReadings, on owner: isolated Scoring) { owner.saving.held = held }
+
     /// Writes the changes since the last flush, one row per series. Resumes at the slot where the last flush stopped, so
     /// that no slot starves.
     /// - Returns: How many consecutive slots were flushed, but for series that the store does not know yet; nil if it failed.
     static func tellStore(_ extent: Extent, on owner: isolated Scoring) async -> Int? {
+        if extent != .due { await owner.saving.held?.store() }
         // Silences go first: if a crash loses an end, it is detected again from the old row.
         await owner.tellSilences()
         await owner.tellFaults()
@@ -63,14 +68,16 @@ struct StateSaving {
                 owner.saving.nextSlot = (index + 1) % statuses.count
             }
             room -= rows.count
-            if let sparing { await hear(exchange(&heard, with: []), in: sparing, on: owner) }
+            if let sparing { await hear(exchange(&heard, with: []), mayWait: extent == .due, in: sparing, on: owner) }
             guard await write(rows, on: owner) else { return nil }
         }
         return slotsCount
     }
 
-    private static func hear(_ devices: Set<DeviceID>, in store: any SparingStore, on owner: isolated Scoring) async {
-        guard !devices.isEmpty, (try? await store.hear(devices.sorted())) == nil else { return }
+    private static func hear(
+        _ devices: Set<DeviceID>, mayWait: Bool, in store: any SparingStore, on owner: isolated Scoring
+    ) async {
+        guard !devices.isEmpty, (try? await store.hear(devices.sorted(), mayWait: mayWait)) == nil else { return }
         for (slot, own) in Dictionary(grouping: devices, by: Slot.init(of:)) {
             StateReplay.putBack(Set(own), in: &owner.slots[Int(slot.number)])
         }
@@ -79,6 +86,7 @@ struct StateSaving {
     /// - Returns: false if the store is unavailable.
     private static func write(_ rows: [LatestRow], on owner: isolated Scoring) async -> Bool {
         guard !rows.isEmpty else { return true }
+        await owner.saving.held?.store()
         let held = Set(rows.filter { !owner.deriving.queue.hasKept(rowsOf: $0.series.device) }.map(\.series))
         let unknown = (try? await owner.store.flush(latest: rows.filter { !held.contains($0.series) })).map(held.union)
         // Retry in the next flush: the store was unavailable, the reading is not stored yet, or the row is held.

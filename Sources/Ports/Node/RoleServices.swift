@@ -11,6 +11,9 @@ package protocol IntakeService: Sendable {
     /// Has each commit of imported readings wait for `work`, which gets their times of receipt. Nil ends that.
     func precedeCommits(with work: (@Sendable ([Instant]) async -> Void)?)
 
+    /// Returns when the store has the readings that this node has held back to spare its disk.
+    func storeHeld() async
+
     /// A quick check of why a batch would be refused now; nil if it may be accepted. Lets the server refuse a request
     /// without reading it.
     /// - Parameter waited: how long the request may already have been queued, in microseconds.

@@ -4,7 +4,14 @@ package import Telemetry
 /// (docs/develop/decisions/0084).
 package protocol SparingStore: Sendable {
     /// Does for devices that have reported what `ReadingStore.flush` does, without their rows.
-    func hear(_ devices: [DeviceID]) async throws(StoreError)
+    /// - Parameter mayWait: If the node holds readings, this may be written with them.
+    func hear(_ devices: [DeviceID], mayWait: Bool) async throws(StoreError)
+
+    /// Shows other processes whether this node holds readings back (docs/develop/decisions/0085).
+    func note(isHolding: Bool)
+
+    /// Whether another process waits for those readings.
+    var isAwaited: Bool { get }
 }
 
 /// The readings that may follow a saved row, in place of a newer one.

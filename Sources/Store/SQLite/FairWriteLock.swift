@@ -42,7 +42,7 @@ final class FairWriteLock {
             switch try waitForStep(from: place, until: deadline) {
             case .turn: return
             case .place(let next):
-                if place < SQLiteLimits.linePlacesCount { set(F_UNLCK, place: place) }
+                if place < SQLiteLimits.linePlacesCount { ByteLock(place, in: line).set(F_UNLCK) }
                 place = next
             }
         }
@@ -66,7 +66,7 @@ final class FairWriteLock {
         let pauseMax = min(
             SQLiteLimits.turnPollMicrosecondsMax * UInt32(place + 1), SQLiteLimits.linePollMicrosecondsMax)
         while true {
-            if place > 0, try isHeld(set(F_WRLCK, place: place - 1)) { return .place(place - 1) }
+            if place > 0, try isHeld(ByteLock(place - 1, in: line).set(F_WRLCK)) { return .place(place - 1) }
             let now = SystemClock().moment
             if place == 0 || now >= patience, try isHeld(flock(turn, LOCK_EX | LOCK_NB)) { return .turn }
             guard now < deadline else {
@@ -91,22 +91,8 @@ final class FairWriteLock {
     }
 
     private func leaveLine() {
-        set(F_UNLCK, place: 0, count: SQLiteLimits.linePlacesCount)
+        ByteLock(0, count: SQLiteLimits.linePlacesCount, in: line).set(F_UNLCK)
     }
-
-    /// Uses open file description locks, so that two stores in one process also exclude each other.
-    @discardableResult
-    private func set(_ kind: Int32, place: Int, count: Int = 1) -> Int32 {
-        var lock = flock()
-        lock.l_type = Int16(kind)
-        lock.l_whence = Int16(SEEK_SET)
-        lock.l_start = place
-        lock.l_len = count
-        return fcntl(line, Self.setOpenFileLock, &lock)
-    }
-
-    /// Linux's `F_OFD_SETLK`, which the Glibc module does not export.
-    private static let setOpenFileLock: Int32 = 37
 
     private static func open(_ path: String) throws(StoreError) -> Int32 {
         let descriptor = Glibc.open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o644)

@@ -11,6 +11,7 @@ package enum SQLiteBackup {
         let clock: @Sendable () -> Instant = { SystemClock().instant }
         // A backup may lie on a network file system, since only one process uses it.
         let (origin, place) = (DatabaseLocation(unchecked: source), DatabaseLocation(unchecked: target))
+        HoldSign.waitForReadings(beside: source)
         // SQLite falls back to reading if the file is write-protected.
         let from = try SQLiteConnection(origin, as: .keeper, clock: clock)
         try SQLiteOpening.refuseForeign(from, origin)

@@ -22,6 +22,7 @@ package final class SQLiteStore: ReadingStore, ModelStore, AlertStore, FaultStor
     let path: String
     let log: Logger
     let writer: Writer
+    let holdSign: HoldSign
     let proof = StoreProof()
     let conversionWait = Mutex(ConversionWait())
     private let state = Mutex(State())
@@ -35,7 +36,7 @@ package final class SQLiteStore: ReadingStore, ModelStore, AlertStore, FaultStor
         clock: @escaping @Sendable () -> Instant = { SystemClock().instant }
     ) {
         self.path = path
-        log = logger
+        (log, holdSign) = (logger, HoldSign(beside: path))
         writer = Writer(
             path: path, reserveBytes: keepsReserve ? SQLiteLimits.reserveBytesMax : 0, log: logger, clock: clock)
     }

@@ -27,8 +27,10 @@ extension Writer {
             row.damaged &+= transaction.damaged
             let update = CheckpointTable.write(row)
             try connection.run(update.sql, update.values)
+            try writeHeard(connection)
             return (row: row, refusals: step.refusals, isMergeDue: step.isMergeDue)
         }
+        heard = [:]
         if let first = done.refusals.first {
             log.warning(
                 "the store refused readings; they are in its quarantine table",

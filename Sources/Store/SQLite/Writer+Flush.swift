@@ -18,11 +18,17 @@ extension Writer {
         return unknown
     }
 
-    func hear(_ devices: [DeviceID]) throws(StoreError) {
+    /// - Parameter waits: Whether the next commit of readings writes it.
+    func hear(_ devices: [DeviceID], waits: Bool) throws(StoreError) {
         let now = clock()
-        try transaction("noting that \(devices.count) devices report", for: .bulk) { _, connection in
-            for device in devices { try SQLiteLatest.hear(device, at: now, connection) }
-        }
+        for device in devices { heard[device] = now }
+        guard !waits else { return }
+        try transaction("noting that \(heard.count) devices report", for: .bulk) { try writeHeard($1) }
+        heard = [:]
+    }
+
+    func writeHeard(_ connection: SQLiteConnection) throws(StoreError) {
+        for (device, time) in heard { try SQLiteLatest.hear(device, at: time, connection) }
     }
 
     private func flush(part rows: ArraySlice<LatestRow>, foldsCounts: Bool) throws(StoreError) -> [Series] {

@@ -21,7 +21,8 @@ package protocol StoreWatchHome: Sendable {
 /// Like `Pruner`, it calls its ports itself. Calls may overlap: a step that is noticed twice is told once.
 package actor StoreWatch: StoreWitness {
     /// How often the mark advances without a write, in microseconds. The span in an alarm begins at most so much too early.
-    package static let markEvery: Int64 = 10_000_000
+    /// A file gets the longer period, because it may lie on a memory card.
+    private static let markEvery: (server: Int64, file: Int64) = (10_000_000, 60_000_000)
     /// For how long a step is reported after its repair, in microseconds. Its alarm stays until somebody has seen it.
     private static let reportedFor: Int64 = 120_000_000
     /// An idle node reads its checkpoint again within so many microseconds.
@@ -29,6 +30,7 @@ package actor StoreWatch: StoreWitness {
 
     private let store: any ContinuityStore
     private let home: any StoreWatchHome
+    private let markPeriod: Int64
     private var memory: StoreMemory
     private var saved: StoreMemory
     private var deeds: Set<Deed.ID>
@@ -40,8 +42,9 @@ package actor StoreWatch: StoreWitness {
 
     package init(
         node: String, store: any ContinuityStore, home: any StoreWatchHome, memory: StoreMemory?,
-        deeds: Set<Deed.ID>
+        deeds: Set<Deed.ID>, isFile: Bool = false
     ) {
+        markPeriod = isFile ? Self.markEvery.file : Self.markEvery.server
         var memory = memory ?? StoreMemory()
         if memory.sight.node != node { (memory.sight.node, memory.sight.count) = (node, 0) }
         store.withSight { $0 = memory.sight }
@@ -83,7 +86,7 @@ package actor StoreWatch: StoreWitness {
             guard try await store.put(mark, replacing: old) else { return view }
             store.withSight { $0.count = max($0.count, count) }
             (view.marks[sight.node], markedAt, isContinued) = (mark, home.moment, true)
-        } else if sight.count == 0 || markedAt.map({ home.moment.microseconds(since: $0) >= Self.markEvery }) ?? true {
+        } else if sight.count == 0 || markedAt.map({ home.moment.microseconds(since: $0) >= markPeriod }) ?? true {
             markedAt = home.moment
             try await store.advanceMark()
             (view, isContinued) = try await check()

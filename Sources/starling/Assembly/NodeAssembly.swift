@@ -117,12 +117,15 @@ enum NodeAssembly {
             machine: settings.machine ?? Site.machine(at: neighbourhood.address.host), zone: settings.zone ?? "")
         if case .sqlite(let path) = settings.store {
             (node.storeFile, node.limits.commitReadingsMax) = (path, sqliteCommitReadingsMax)
+            node.limits.calmCommitDelay = sqliteCalmCommitDelay
         }
         return node
     }
 
     /// Limits a transaction to about 50 ms, because the nodes of a machine share one write lock.
     private static let sqliteCommitReadingsMax = 8_000
+    /// A commit writes at least three pages, and the embedded store may lie on a memory card.
+    private static let sqliteCalmCommitDelay: Int64 = 60_000_000
     /// While the store is behind, one round of all nodes' transactions takes about 400 ms.
     private static let backlogReadingsMax = 96_000
     /// Too short for a dashboard or an alert to notice.

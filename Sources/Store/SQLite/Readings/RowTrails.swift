@@ -4,10 +4,15 @@ import SQL
 package import Telemetry
 
 extension SQLiteStore: SparingStore {
-    package func hear(_ devices: [DeviceID]) async throws(StoreError) {
-        try await reaching { () async throws(StoreError) in try await self.writer.hear(devices) }
-        await sweep(for: 0)
+    package func hear(_ devices: [DeviceID], mayWait: Bool) async throws(StoreError) {
+        let waits = mayWait && holdSign.isShown
+        try await reaching { () async throws(StoreError) in try await self.writer.hear(devices, waits: waits) }
+        if !waits { await sweep(for: 0) }
     }
+
+    package func note(isHolding: Bool) { holdSign.show(isHolding) }
+
+    package var isAwaited: Bool { holdSign.isAwaited }
 }
 
 extension ReadingTables {

@@ -1,0 +1,43 @@
+import Core
+import Platform
+import Ports
+import Telemetry
+
+/// The readings that the store lacks, because it is behind or because the core holds them.
+extension Ingest {
+    nonisolated var mayHold: Bool { sparing != nil }
+
+    /// An upper bound of the age of the oldest unstored reading, in microseconds. Held readings are stored first.
+    package func backlog() async -> Int64 {
+        let (end, asked) = (core.end, clock.moment)
+        await HeldReadings(of: self).store()
+        if core.checkpoint.map({ end <= $0.position }) == true { backlogAge.note(storedThrough: asked) }
+        lookAtBacklog()
+        return backlogAge.age(now: clock.moment)
+    }
+
+    /// For how many microseconds readings have waited for the store without being held.
+    func delay() -> Int64 {
+        lookAtBacklog()
+        return min(backlogAge.age(now: clock.moment), heldAt.map(clock.moment.microseconds(since:)) ?? .max)
+    }
+
+    func lookAtBacklog() { backlogAge.look(end: core.end, stored: core.checkpoint?.position, now: clock.moment) }
+
+    func ask() -> CommitHold.Release? {
+        if core.isHolding { step(.asked) }
+        return core.hold.release
+    }
+
+    /// A store that is away ends every wait.
+    func finds(_ isDone: (IngestCore) -> Bool) -> Bool { isDone(core) || storeFailure != nil && core.checkpoint != nil }
+
+    /// The store lacks held readings until their commit has ended.
+    func showHold(_ now: Moment) {
+        guard let sparing else { return }
+        if core.isHolding, core.isAtRest { heldAt = now }
+        let isCommitting = core.hold.release.map { core.checkpoint?.position ?? $0.through < $0.through } == true
+        let holds = core.isHolding || isCommitting
+        if exchange(&isHolding, with: holds) != holds { sparing.note(isHolding: holds) }
+    }
+}
