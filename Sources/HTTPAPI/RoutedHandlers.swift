@@ -1,6 +1,7 @@
 import Gate
 import HTTPServer
 import HTTPTypes
+import Platform
 import Ports
 
 /// Passes each request of the server to its handler in the route table.
@@ -14,7 +15,10 @@ struct RoutedHandlers: Endpoints {
         }
         guard let handler = action.handler else { throw Problem.unknownPath }
         // Senders and health checks, which come all day, read nothing from the store.
-        if action.operation.scope ?? .ingest != .ingest { await handlers.node.intake.storeHeld() }
+        if action.operation.scope ?? .ingest != .ingest {
+            Metronome.stir()
+            await handlers.node.intake.storeHeld()
+        }
         var handlers = handlers
         if !call.caller.places.isEmpty { handlers.node = PlaceView(handlers.node, places: call.caller.places) }
         let answer =

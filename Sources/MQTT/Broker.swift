@@ -64,7 +64,7 @@ private struct MQTTSource: Source {
     func run(on host: SourceHost) async {
         while !Task.isShuttingDownGracefully, !Task.isCancelled {
             guard let settings = broker.settings else {
-                _ = await Metronome.pause(for: Reader.tickPeriod)
+                _ = await Metronome.doze(for: Reader.tickPeriod)
                 continue
             }
             await Reader(number, settings, on: host, folder: broker.folder).run {

@@ -53,8 +53,8 @@ actor Supervisor {
         _ = await host.deliver(queue.take(), from: Self.name)
     }
 
-    private nonisolated func every(_ period: Duration, _ chore: () async -> Void) async {
-        repeat { await chore() } while await Metronome.pause(for: period)
+    private func every(_ period: Duration, _ chore: @Sendable () async -> Void) async {
+        repeat { await chore() } while await Metronome.doze(for: period, if: berths.isEmpty)
     }
 
     func owns(_ link: Link) -> Bool {

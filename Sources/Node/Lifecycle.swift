@@ -172,6 +172,7 @@ struct Lifecycle {
     /// Passes a ring to scoring and then to ingest, so that this node's own calls find their slots.
     /// - Returns: true for the first ring, after which the caller must call `open`.
     private func adopt(_ next: Ring) async -> Bool {
+        Metronome.stir()
         let isFirst = standing.adopt(next)
         await scoring.whenLocal { $0.adopt(next, as: standing.owner) }
         if !isFirst { await adoptInIngest() }

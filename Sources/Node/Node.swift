@@ -190,7 +190,8 @@ package final class Node: Service, SourceNode {
             localCopy: drivers.localCopy, schedulers: drivers.schedulers, board: drivers.board, caretaker: caretaker,
             copies: copies, leaveCourier: leaveCourier, deliveries: deliveryRole, logger: logger)
         let chores = ScoringChores(
-            scoring: scoring, ingest: ingest, peers: peers, localCopy: drivers.localCopy, situation: drivers.situation)
+            scoring: scoring, ingest: ingest, peers: peers, plantKeeper: plantKeeper, localCopy: drivers.localCopy,
+            situation: drivers.situation)
         let deriving = Deriver.Surroundings(
             settings: settings, ingest: ingest, scoring: scoring, peers: peers, plantKeeper: plantKeeper,
             intake: intake, archive: archive, records: records, eraser: Eraser(store, drivers.storeGuard),

@@ -32,7 +32,7 @@ struct Publisher: FeedService {
     func publishLive() async {
         var cursors: [Owner: UInt64] = [:]
         var episodes = LiveEpisodes()
-        while await Metronome.pause(for: Self.livePeriod) {
+        while await Metronome.pause(for: Self.livePeriod, mayRest: true) {
             guard live.hasListeners else {
                 // Reset, so that the next subscriber does not get the ends of stale episodes.
                 cursors = [:]
@@ -56,6 +56,7 @@ struct Publisher: FeedService {
             }
             // An owner that did not answer is polled again from its previous cursor.
             for owner in answers.missing { cursors[owner] = known[owner] }
+            if !readings.isEmpty { Metronome.stir() }
             let now = clock.instant
             let incidents = incidentNews.withLock { news in
                 defer { news = [] }

@@ -11,6 +11,7 @@ struct ScoringChores {
     let scoring: Scoring
     let ingest: Ingest
     let peers: Peers
+    let plantKeeper: PlantKeeper
     let localCopy: LocalCopy?
     let situation: SituationBoard
 
@@ -40,7 +41,7 @@ struct ScoringChores {
 
     /// Stores faults in its own task, so that the sender has them before the alarm's first message.
     private func storeFaults() async {
-        while await Metronome.pause(for: Self.faultsPeriod) {
+        while await Metronome.pause(for: Self.faultsPeriod, mayRest: true) {
             await scoring.whenLocal { await $0.tellFaults() }
             await scoring.whenLocal { await MissedSearch.catchUp(on: $0) }
         }
@@ -54,12 +55,15 @@ struct ScoringChores {
         await scoring.whenLocal { StateSaving.follow(HeldReadings(of: ingest), on: $0) }
         while await Metronome.pause(for: Self.flushPeriod) {
             await scoring.whenLocal { await $0.flush(maySkip: true) }
+            await scoring.whenLocal {
+                await StateSaving.adaptStore(besideOlderNodes: plantKeeper.hasOlderNodes, on: $0)
+            }
         }
     }
 
     /// Ticks in its own task, so that a slow store cannot delay ticks.
     private func tickScoring() async {
-        while await Metronome.pause(for: Self.scoringTickPeriod) {
+        while await Metronome.pause(for: Self.scoringTickPeriod, mayRest: true) {
             await scoring.whenLocal { $0.tick() }
         }
         // Stop after cancellation too: without ticks, calls waiting for a slot would hang.
@@ -85,7 +89,7 @@ struct ScoringChores {
     private func trainModels() async {
         await withDiscardingTaskGroup { group in
             group.addTask {
-                while await Metronome.pause(for: Self.trainPeriod) {
+                while await Metronome.doze(for: Self.trainPeriod) {
                     await self.scoring.whenLocal { _ = $0.trainingWakes.yield() }
                     // Another node may have trained a metric still learning here, or activated another version.
                     await self.scoring.whenLocal { await $0.takeModels() }

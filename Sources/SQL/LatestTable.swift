@@ -36,7 +36,7 @@ extension SQLStore {
                 let sql = """
                     WITH asked (name, metric) AS (VALUES \(pairs.joined(separator: ", ")))
                     SELECT devices.name, series.metric, latest.state
-                    FROM asked CROSS JOIN devices CROSS JOIN series CROSS JOIN latest
+                    FROM asked CROSS JOIN devices CROSS JOIN series CROSS JOIN \(connection.dialect.savedRows)
                     WHERE devices.name = asked.name AND series.device = devices.id AND series.metric = asked.metric
                         AND latest.series = series.id
                     """

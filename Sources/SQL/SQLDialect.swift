@@ -21,6 +21,9 @@ package enum SQLDialect {
             : "greatest(devices.last_heard, devices.restored)"
     }
 
+    /// The rows that owners have saved, under the name `latest`. On PostgreSQL that name may belong to a slower view.
+    package var savedRows: String { self == .sqlite ? "latest" : "saved_rows AS latest" }
+
     /// SQLite has no row locks and needs none: a write transaction locks the whole file.
     var locksRows: Bool { self == .postgres }
 

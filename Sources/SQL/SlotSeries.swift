@@ -16,7 +16,7 @@ package enum SlotSeries {
             SELECT series.id, devices.name, series.metric,
                 series.readings \(pending == nil ? "" : "+ coalesce(pending.readings, 0)"),
                 devices.first_seen, devices.last_heard, \(isRetired),
-                CASE WHEN \(isRetired) THEN (SELECT time FROM latest WHERE latest.series = series.id) END
+                CASE WHEN \(isRetired) THEN (SELECT time FROM \(dialect.savedRows) WHERE latest.series = series.id) END
             FROM devices \(dialect.indexed(by: "devices_by_slot")) CROSS JOIN series \(pending ?? "")
             WHERE devices.slot \(isListed) AND series.device = devices.id
             """

@@ -68,7 +68,7 @@ package final class SetupBook: Grants, Service, CustomStringConvertible {
                 await self.retrySecrets()
                 let setup = self.setup
                 if setup != completed, (try? await self.completeSeals()) != nil { completed = setup }
-            } while await Metronome.pause(for: Self.period)
+            } while await Metronome.doze(for: Self.period)
         }
     }
 

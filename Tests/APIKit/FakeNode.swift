@@ -94,7 +94,6 @@ final class FakeNode: NodeStandIn {
     func storeHeld() async {}
     func precedeCommits(with work: (@Sendable ([Instant]) async -> Void)?) { beforeCommit.withLock { $0 = work } }
     func refuseForOverload() -> AcceptError { .overloaded(retryAfterSeconds: 1) }
-
     func offer(_ batch: ReadingBatch, answer: @escaping @Sendable (AcceptError?) -> Void) {
         let (isLater, error) = state.withLock { state in
             if state.acceptError == nil { state.batches.append(batch) }

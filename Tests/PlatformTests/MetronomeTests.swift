@@ -15,6 +15,16 @@ import Testing
         }
     }
 
+    @Test(arguments: [100_000, 250_000, 1_000_000, 2_000_000] as [Int64])
+    func aRestEndsWithTheNextWholeSecond(period: Int64) {
+        for start in stride(from: Int64(0), to: 1_000_000, by: 997) {
+            let (awake, resting) = (
+                Metronome.end(ofPause: period, from: start), Metronome.end(ofRest: period, from: start, beat: 1_000_000)
+            )
+            #expect(resting.isMultiple(of: 1_000_000) && (0..<1_000_000).contains(resting - awake))
+        }
+    }
+
     @Test func aShortPauseEndsWhileALongOneWaits() async {
         let long = Task { await Metronome.pause(for: .seconds(86_400)) }
         for _ in 0..<3 { #expect(await Metronome.pause(for: .milliseconds(1))) }

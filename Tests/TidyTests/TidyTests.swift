@@ -90,9 +90,9 @@ import Testing
         limit: 800,
         exceptions: [
             "Handlers": 2_564,
-            "IngestCore": 1_397,
+            "IngestCore": 1_396,
             "MembershipCore": 820,
-            "Scoring": 958,
+            "Scoring": 954,
             "SeriesState": 868,
             "SlotCore": 900,
             "World": 1_512,

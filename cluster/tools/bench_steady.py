@@ -2,11 +2,12 @@
 """Measures what a node costs at the pace of real sensors, which report every ten seconds, and at rest.
 
 rows:
-  gateway   bytes written a day for 200 series in one request, beside InfluxDB 1 (needs influxd); eleven minutes a run
+  gateway   bytes written a day for 200 series in one request, beside InfluxDB 1 (needs influxd); 34 minutes a run
   devices   the same from 50 devices, each at its own moment
   idle      the share of a core that a node at rest takes, beside InfluxDB 1
   flock     the traffic of a member of three at rest; it counts all of loopback, so give it a network of its own
-  postgres  WAL and updated rows for a reading of 10,000 devices, beside a bare COPY of the same readings
+  postgres  WAL and updated rows for a reading of 10,000 devices, beside a bare COPY of the same readings;
+            twelve minutes a run
 """
 
 import argparse
@@ -32,8 +33,12 @@ SMALL_PLANT, LARGE_PLANT = Plant(devices=50, metrics=4), Plant(devices=10_000, m
 # The readings of so many beats give each metric a model. The pause lets the work that they cause end.
 WARM_BEATS, SETTLE_SECONDS = 150, 15
 MEMBERS = 3
+# PostgreSQL makes a checkpoint every five minutes, after which it writes each changed page whole.
+CHECKPOINT_BEATS = 30
 # A node saves its states every ten minutes, so a shorter run would leave out what that writes.
 WRITING_BEATS_MIN = 66
+# The embedded store also tidies its file once after the import that warms it, which would outweigh ten minutes.
+EMBEDDED_BEATS_MIN = 198
 
 # Figures by their names.
 Figures = dict[str, float]
@@ -62,7 +67,7 @@ def beside_influx(program: str, count: Callable[[Server], float], work: Callable
 
 
 def writes(program: str, beats: int, requests: int) -> Figures:
-    beats = max(beats, WRITING_BEATS_MIN)
+    beats = max(beats, EMBEDDED_BEATS_MIN)
     ours, theirs = beside_influx(program, written, lambda servers: SMALL_PLANT.report(servers, beats, requests))
     return {"GB a day": ours * DAY_SECONDS / 1e9, "InfluxDB": theirs * DAY_SECONDS / 1e9}
 
@@ -116,12 +121,15 @@ def bare_wal(url: str, beats: int) -> int:
         # The first half gives the index its shape.
         for start in range(0, len(lines), LARGE_PLANT.series):
             counts.append(wal(url))
+            if len(counts) % CHECKPOINT_BEATS == 0:
+                psql(url, "-c", "CHECKPOINT").check_returncode()
             pathlib.Path(rows.name).write_text("".join(lines[start : start + LARGE_PLANT.series]))
             psql(url, "-c", rf"\copy bare FROM {rows.name}").check_returncode()
     return wal(url) - counts[beats]
 
 
 def postgres(program: str, beats: int) -> Figures:
+    beats = max(beats, WRITING_BEATS_MIN)
     with temporary_postgres() as place:
         url, readings = f"postgres://postgres@{place}", beats * LARGE_PLANT.series
         with starling(program, [f"--store={url}"]) as node:

@@ -14,7 +14,7 @@ package struct CommitHold: Hashable, Sendable {
     /// The entries before this position are not held.
     private var dueThrough = LogPosition.start
     /// The entries before this position have all their verdicts.
-    private(set) var lookedThrough = LogPosition.start
+    package private(set) var lookedThrough = LogPosition.start
     /// The last time that held readings were let go.
     package private(set) var release: Release?
 

@@ -75,6 +75,20 @@ package struct EntryWindow: Hashable, Sendable {
         if keepsHead { slots.insert(entry.slice(0..<count), at: head) } else { readingsCount -= count }
     }
 
+    /// Removes the oldest entries, as far as their verdicts are in the log, until so many readings are left.
+    mutating func evictLogged(keeping readingsMax: Int, before end: LogPosition) {
+        guard count > 1 else { return }
+        var excess = Int(clamping: end - self[0].position) - readingsMax
+        while excess > 0, let first, first.isComplete, first.isLogged { excess -= removeFirst().readings.count }
+    }
+
+    /// - Returns: How many of the removed readings had no verdict.
+    mutating func remove(through position: LogPosition) -> Int {
+        var unscored = 0
+        while let first, first.end <= position { unscored += removeFirst().unscoredCount }
+        return unscored
+    }
+
     /// How many entries from the front fit into one transaction, and how many readings they have.
     func storable(readingsMax most: Int) -> (count: Int, readings: Int) {
         var (taken, readings) = (0, 0)

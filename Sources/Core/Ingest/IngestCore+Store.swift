@@ -8,11 +8,7 @@ extension IngestCore {
 
     /// Evicts the oldest entries over the memory limit, provided their verdicts are in the log.
     mutating func evictLogged() {
-        guard window.count > 1 else { return }
-        var excess = Int(clamping: end - window[0].position) - unscoredReadings - limits.storingReadingsMax
-        while excess > 0, let first = window.first, first.isComplete, first.isLogged {
-            excess -= window.removeFirst().readings.count
-        }
+        window.evictLogged(keeping: unscoredReadings + limits.storingReadingsMax, before: end)
     }
 
     mutating func storeNext(_ now: Moment, _ effects: inout [Effect]) {
@@ -181,11 +177,7 @@ extension IngestCore {
 
     /// Drops entries before the checkpoint, such as those stored by a commit whose response was lost.
     private mutating func forgetStored() {
-        guard let position = checkpoint?.position else { return }
-        while let first = window.first, first.end <= position {
-            unscoredReadings -= first.unscoredCount
-            _ = window.removeFirst()
-        }
+        if let position = checkpoint?.position { unscoredReadings -= window.remove(through: position) }
     }
 
     mutating func retire(_ reason: RetireReason) {

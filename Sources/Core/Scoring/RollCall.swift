@@ -80,9 +80,12 @@ package struct RollCall: Sendable {
             for id in sheets[turn].map({ Array($0.marks.keys) }) ?? [] { sheets[turn]?.marks[id]?.dueAt = .distantPast }
         }
         var (pages, room) = ([[Slot]](), 0)
-        for slot in slots {
-            let index = Int(slot.slot.number)
-            if slot.holder != .me { sheets[index] = nil }
+        for place in slots.indices {
+            let index = Int(slots[place].slot.number)
+            if slots[place].holder != .me { sheets[index] = nil }
+            // A slot is large, so one with nothing due is not copied.
+            guard isRound || sheets[index].map({ $0.dueAt.map { $0 <= now } == true }) != false else { continue }
+            let slot = slots[place]
             guard let states = Self.states(of: slot) else { continue }
             let sheet = sheets[index] ?? Sheet(dueAt: now.advanced(byMicroseconds: SeriesState.backlogGrace))
             sheets[index] = sheet

@@ -8,6 +8,8 @@ package enum StateReplay {
     package struct Waiting: Sendable {
         package var devices: Set<DeviceID> = []
         package var heard: Set<DeviceID> = []
+        /// The number of readings that a replay of these devices would take.
+        package var readingsCount = 0
 
         package init() {}
     }
@@ -25,6 +27,7 @@ package enum StateReplay {
             let device = open.series.series(at: number).device
             guard !due.contains(device) else { continue }
             waiting.devices.insert(device)
+            waiting.readingsCount += open.series[at: number]?.unsaved.trailCount ?? 0
             if open.series[at: number]?.isHeard == true { waiting.heard.insert(device) }
             open.series[at: number]?.isHeard = false
         }

@@ -24,6 +24,8 @@ struct UnsavedChanges: Hashable, Sendable {
 
     var isEmpty: Bool { !hasNews && readingsCount == 0 && skipsCount == 0 }
 
+    var trailCount: Int { Int(trail ?? 0) }
+
     mutating func noteNews() { hasNews = true }
 
     /// - Parameter time: That of the series' newest reading so far.

@@ -80,7 +80,7 @@ actor Alerts {
     }
 
     private func tickAlways() async {
-        while await Metronome.pause(for: Self.tickPeriod) {
+        while await Metronome.pause(for: Self.tickPeriod, mayRest: true) {
             follow(isSender: node.isSender())
             let (audience, live) = (node.audience(), node.live.values)
             if (live.language, live.publicURL ?? "") != (core.settings.language, core.settings.publicURL ?? "") {
@@ -195,7 +195,9 @@ actor Alerts {
         for effect in effects {
             switch effect {
             case .look(let request): ordersInput.yield(.look(request))
-            case .record(let number, let change): ordersInput.yield(.record(number, change))
+            case .record(let number, let change):
+                Metronome.stir()
+                ordersInput.yield(.record(number, change))
             case .post(let delivery): ordersInput.yield(.post(delivery))
             case .note(let note): log.tell(note)
             }

@@ -70,7 +70,7 @@ package final class Heartbeat: TroubleSource {
         var query = LatestQuery()
         query.limit = 1
         var (dueAt, known) = (clock.moment, live.values.heartbeat)
-        while await Metronome.pause(for: min(Self.beatLook, every / 4)) {
+        while await Metronome.doze(for: min(Self.beatLook, every / 4), if: known == nil) {
             let now = clock.moment
             let isNew = exchange(&known, with: live.values.heartbeat) != known
             guard standing.isSender, known != nil, !isNew else {

@@ -34,7 +34,7 @@ struct LateReview: Sendable {
             } else if await settle(FormerSettings(in: keeper.plant, own: isCompared ? nil : own)) {
                 isCompared = true
             }
-        } while await Metronome.pause(for: Self.period)
+        } while await Metronome.doze(for: Self.period, if: isCompared)
     }
 
     private func note(_ flags: AlertFlags) async -> Bool {

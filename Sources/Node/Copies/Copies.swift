@@ -29,7 +29,7 @@ struct Copies {
         await withDiscardingTaskGroup { group in
             group.addTask { await self.keeper.run() }
             group.addTask { await self.spreadNews() }
-            repeat { await steer() } while await Metronome.pause(for: Self.copiesPeriod)
+            repeat { await steer() } while await Metronome.pause(for: Self.copiesPeriod, mayRest: true)
         }
     }
 
@@ -84,7 +84,7 @@ struct Copies {
 
     private func spreadNews() async {
         var told: [Owner: CopyNews] = [:]
-        while await Metronome.pause(for: max(Self.copiesPeriod, Self.newsCallPeriod * told.count)) {
+        while await Metronome.pause(for: max(Self.copiesPeriod, Self.newsCallPeriod * told.count), mayRest: true) {
             let audience = Set(await keeper.neighbours.audience)
             told = told.filter { audience.contains($0.key) }
             guard !audience.isEmpty else { continue }

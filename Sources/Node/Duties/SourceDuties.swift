@@ -48,7 +48,7 @@ final class SourceDuties: Sendable {
     func run(on board: SourceBoard) async {
         board.answerers.withLock { $0[Self.subject] = { [weak self] in await self?.answer($0)?.rawValue } }
         await withDiscardingTaskGroup { group in
-            while await Metronome.pause(for: Self.period) {
+            while await Metronome.doze(for: Self.period, if: entries.withLock { $0.isEmpty }) {
                 for (name, call) in tick() { group.addTask { await self.perform(call, for: name) } }
             }
         }

@@ -45,6 +45,7 @@ final class NodeHome: PlantHome {
     }
 
     func keep(_ copy: PlantCopy, news: PlantParcel?) async {
+        defer { Metronome.stir() }
         let kinds = news.map { Set($0.facts.map(\.key.kind)) }
         // Readers must not wait while the former plant is freed.
         let former = present.withLock { exchange(&$0, with: copy.plant) }

@@ -87,7 +87,7 @@ package final class PlantKeeper: PlantService {
     }
 
     private func followPeers() async {
-        while await Metronome.pause(for: Self.period) {
+        while await Metronome.pause(for: Self.period, mayRest: true) {
             await courier.tidy()
             guard !store.isReachable || !plant.isKnown else { continue }
             let spent = await ContinuousClock().measure { await askPeers() }
@@ -97,7 +97,7 @@ package final class PlantKeeper: PlantService {
 
     /// Other parts of the node report a store that is away, and find out when it is back.
     private func followStore() async {
-        while await Metronome.pause(for: Self.period) {
+        while await Metronome.pause(for: Self.period, mayRest: true) {
             if store.isReachable { try? await book.look() }
             if home.isSaveDue { await book.saveAgain() }
         }

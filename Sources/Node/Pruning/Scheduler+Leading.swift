@@ -4,6 +4,7 @@ import Logging
 import Pipeline
 import Platform
 import Ports
+import Telemetry
 import Upkeep
 
 /// One term as the leader.
@@ -82,11 +83,12 @@ extension Scheduler {
 
     /// - Returns: false if the term has ended or the task was cancelled.
     private func sleep(_ microseconds: Int64, in term: UInt64) async -> Bool {
-        var left = microseconds
-        while left > 0, mayAct(in: term) {
+        let end = SystemClock().moment.advanced(byMicroseconds: microseconds)
+        while case let left = end.microseconds(since: SystemClock().moment), left > 0, mayAct(in: term) {
             let part = min(left, Self.lookPeriod)
-            left -= part
-            guard await Metronome.pause(for: .microseconds(part)) else { return false }
+            guard await Metronome.pause(for: .microseconds(part), mayRest: microseconds >= Self.restingMin) else {
+                return false
+            }
         }
         return mayAct(in: term)
     }

@@ -57,6 +57,8 @@ package actor Scheduler {
 
     /// The longest a leader sleeps before rechecking its leadership, in microseconds.
     static let lookPeriod: Int64 = 250_000
+    /// At rest, a wait of so many microseconds may end a second late.
+    static let restingMin: Int64 = 10_000_000
     /// The delay after a failed run, in microseconds.
     static let retryPause: Int64 = 1_000_000
     /// Time spent removing pruned devices' readings after a run, in microseconds. Flushes remove the rest.
@@ -113,7 +115,10 @@ package actor Scheduler {
     }
 
     private func tickAlways() async {
-        while await Metronome.pause(for: .microseconds(settings.limits.tickInterval)) { step(.tick) }
+        let limits = settings.limits
+        while await Metronome.pause(for: .microseconds(limits.tickInterval), mayRest: token != nil && limits.mayRest) {
+            step(.tick)
+        }
     }
 
     private func ask(_ request: LeaseRequest) async {

@@ -118,8 +118,11 @@ package actor Flock {
         step(.started(seeds: seeds, isToldToJoin: !settings.seeds.isEmpty))
     }
 
+    /// Whether there is nobody to probe or to join.
+    private var isAlone: Bool { plane != nil && settings.seeds.isEmpty && state.withLock { $0.members.isEmpty } }
+
     private func tick() async {
-        while await Metronome.pause(for: Self.tickPeriod) {
+        while await Metronome.pause(for: Self.tickPeriod, mayRest: isAlone) {
             askForName()
             guard plane != nil else { continue }
             for address in transport.takeUnopened() {

@@ -5,7 +5,7 @@ import Telemetry
 
 /// The readings that the store lacks, because it is behind or because the core holds them.
 extension Ingest {
-    nonisolated var mayHold: Bool { sparing != nil }
+    nonisolated var mayHold: Bool { holdingStore != nil }
 
     /// An upper bound of the age of the oldest unstored reading, in microseconds. Held readings are stored first.
     package func backlog() async -> Int64 {
@@ -34,10 +34,10 @@ extension Ingest {
 
     /// The store lacks held readings until their commit has ended.
     func showHold(_ now: Moment) {
-        guard let sparing else { return }
-        if core.isHolding, core.isAtRest { heldAt = now }
-        let isCommitting = core.hold.release.map { core.checkpoint?.position ?? $0.through < $0.through } == true
+        guard let holdingStore, let stored = core.checkpoint?.position else { return }
+        if core.isHolding, stored < core.hold.lookedThrough { heldAt = now }
+        let isCommitting = core.hold.release.map { stored < $0.through } == true
         let holds = core.isHolding || isCommitting
-        if exchange(&isHolding, with: holds) != holds { sparing.note(isHolding: holds) }
+        if exchange(&isHolding, with: holds) != holds { holdingStore.note(isHolding: holds) }
     }
 }

@@ -12,7 +12,7 @@ extension Ingest {
 
     func previewAlways() async {
         var waiting = WaitingReadings()
-        while await Metronome.pause(for: Self.previewPeriod) {
+        while await Metronome.doze(for: Self.previewPeriod) {
             for owner in await preview(waiting.calls(in: core, now: clock.moment)) { waiting.confirm(owner) }
         }
     }

@@ -16,7 +16,7 @@ package actor Ingest {
     let log: IngestLog
     let store: any ReadingStore
     /// The store, if the core may hold readings back from it.
-    let sparing: (any SparingStore)?
+    let holdingStore: (any HoldingStore)?
     let node: String
     nonisolated let clock: SystemClock
     let logger: Logger
@@ -65,7 +65,7 @@ package actor Ingest {
     var isRetirementStuck = false
     var backlogAge = BacklogAge()
     /// Whether the store has been told that it lacks held readings, and when the core last held any.
-    var isHolding = false
+    var isHolding: Bool?
     var heldAt: Moment?
     private var refusedAt: Moment?
     private var steppedAt: Moment?
@@ -87,7 +87,7 @@ package actor Ingest {
         scoring: @escaping @Sendable (Owner) throws -> Scoring
     ) {
         self.log = log
-        (self.store, sparing) = (store, limits.calmCommitDelay > 0 ? store as? any SparingStore : nil)
+        (self.store, holdingStore) = (store, limits.calmCommitDelay > 0 ? store as? any HoldingStore : nil)
         self.node = node
         self.clock = clock
         self.logger = logger
@@ -125,7 +125,9 @@ package actor Ingest {
     }
 
     private func tick() -> Bool {
-        step(isHolding && sparing?.isAwaited == true ? .asked : .tick)
+        // Only a commit shows that a store is back.
+        if isHolding == true, storeFailure != nil || holdingStore?.isAwaited == true { step(.asked) }
+        step(.tick)
         lookAtBacklog()
         return !isAtRest
     }

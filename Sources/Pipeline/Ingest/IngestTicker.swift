@@ -8,13 +8,16 @@ struct IngestTicker: Sendable {
     private let stirs = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
 
     /// Call it when the core has work.
-    func stir() { stirs.continuation.yield() }
+    func stir() {
+        Metronome.stir()
+        stirs.continuation.yield()
+    }
 
     /// Runs until it is cancelled.
     /// - Parameter tick: Returns whether work is left.
     func run(_ tick: @escaping @Sendable () async -> Bool) async {
         await withDiscardingTaskGroup { group in
-            group.addTask { while await Metronome.pause(for: Self.restingPeriod) { _ = await tick() } }
+            group.addTask { while await Metronome.pause(for: Self.restingPeriod, mayRest: true) { _ = await tick() } }
             for await _ in stirs.stream { while await Metronome.pause(for: Self.busyPeriod), await tick() {} }
         }
     }

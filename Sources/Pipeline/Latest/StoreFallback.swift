@@ -23,7 +23,13 @@ package actor StoreFallback {
     /// Runs until it is cancelled.
     package func run() async {
         for await question in questions {
-            if let fill = try? await store.saved(in: question.slots) { question.answer.yield(fill) }
+            let fill =
+                if let store = store as? any SparingStore {
+                    try? await store.newest(in: question.slots)
+                } else {
+                    try? await store.saved(in: question.slots)
+                }
+            if let fill { question.answer.yield(fill) }
             question.answer.finish()
         }
         input.finish()

@@ -1,4 +1,5 @@
 import Core
+import Platform
 package import Ports
 import Telemetry
 
@@ -51,14 +52,14 @@ struct LiveFeed {
             kept.append(
                 Entry(reading: LiveReading(series, metric), isTurn: isTurn, isBack: isBack))
         }
-        forgetOldest()
+        noteGrowth()
     }
 
     /// Records the newest row of a series that fell silent.
     mutating func note(silent row: LiveReading) {
         if silent.count < Self.keptMax { silent.insert(row.series) }
         kept.append(Entry(reading: row, isTurn: true))
-        forgetOldest()
+        noteGrowth()
     }
 
     /// Records the newest row of a watched series whose fault lasts, or has ended, without a new reading.
@@ -66,14 +67,14 @@ struct LiveFeed {
         guard !row.metric.isSilent else { return note(silent: row) }
         if row.metric.verdict.result == .anomaly, anomalous.count < Self.keptMax { anomalous.insert(row.series) }
         kept.append(Entry(reading: row, isTurn: true))
-        forgetOldest()
+        noteGrowth()
     }
 
     /// Records the newest row of a series whose silence ended with a late reading, which has no row of its own.
     mutating func note(heardAgain row: LiveReading) {
         guard silent.remove(row.series) != nil else { return }
         kept.append(Entry(reading: row, isTurn: true))
-        forgetOldest()
+        noteGrowth()
     }
 
     mutating func note(turn fault: AnomalyEpisode) {
@@ -86,8 +87,9 @@ struct LiveFeed {
         faults.reversed().prefix { $0.before >= cursor ?? .max }.reversed().map(\.fault)
     }
 
-    /// Trims the buffer only at twice its capacity, to amortise the cost.
-    private mutating func forgetOldest() {
+    /// Has the news fetched soon. Trims the buffer only at twice its capacity, to amortise the cost.
+    private mutating func noteGrowth() {
+        Metronome.stir()
         if kept.count > 2 * Self.keptMax { forget(kept.count - Self.keptMax) }
     }
 

@@ -38,7 +38,7 @@ package struct CueRounds {
         repeat {
             if !owner.cues.isIdle { await rounds.make(on: owner, among: peers) }
             board.shown.withLock { [new = owner.models.limits.situation] in $0 = new }
-        } while await Metronome.pause(for: period)
+        } while await Metronome.doze(for: period, if: owner.cues.isIdle)
     }
 
     /// Call it before the call is scored.

@@ -92,22 +92,16 @@ extension Scoring {
         resumeOpenWaiters()
     }
 
-    /// While nobody waits, each slot is ticked once per this many ticks.
-    private static let ticksPerSlot = 5
-
-    /// Checks the deadlines of slots, and detects silences. Visits every slot while a caller waits for one that warms
-    /// up; otherwise a fifth of them in rotation.
+    /// Checks the deadlines of slots, and detects silences. Visits every slot while a caller waits for one that warms up.
     package func tick() {
-        let ticks = (!pending.isEmpty || !openWaiters.isEmpty) && isWarming ? 1 : Self.ticksPerSlot
         let (now, names) = (clock.moment, names)
-        for _ in 0..<(slots.count + ticks - 1) / ticks {
-            defer { tickFrom = (tickFrom + 1) % slots.count }
-            if CalmSlot.passes(&slots[tickFrom], now, under: names) { continue }
-            let before = slots[tickFrom].status()
-            for effect in slots[tickFrom].handle(.tick, now: clock.moment, models: &models) { perform(effect) }
-            if slots[tickFrom].status() != before { noteChange(in: tickFrom) }
-            noticeSilences(in: tickFrom)
-            noticeFaults(in: tickFrom)
+        let isUrgent = (!pending.isEmpty || !openWaiters.isEmpty) && isWarming
+        for index in rota.turn(now, isUrgent: isUrgent) where !CalmSlot.passes(&slots[index], now, under: names) {
+            let before = slots[index].status()
+            for effect in slots[index].handle(.tick, now: clock.moment, models: &models) { perform(effect) }
+            if slots[index].status() != before { noteChange(in: index) }
+            noticeSilences(in: index)
+            noticeFaults(in: index)
         }
         show(standing: lookout.tick(models.limits, now: clock.moment, at: clock.instant) { slot(of: $0) })
         forgetUnaskedRows()

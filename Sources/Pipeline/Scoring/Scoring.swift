@@ -42,7 +42,7 @@ package distributed actor Scoring {
     var isStopped = false
     var pending: [SlotCore.Ticket: PendingCall] = [:]
     private var ticketsCount: UInt64 = 0
-    var tickFrom = 0
+    var rota = SlotRota()
     var saving = StateSaving()
     var isFlushing = false
     var flushWaiters: [CheckedContinuation<Void, Never>] = []
@@ -106,6 +106,7 @@ package distributed actor Scoring {
     }
 
     func judge(_ call: ScoreCall) async throws -> ScoreAnswer {
+        Metronome.stir()
         var call = call
         call.arrivedAt = clock.instant
         CueRounds.take(call, on: self)

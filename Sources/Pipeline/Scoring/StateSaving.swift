@@ -18,6 +18,8 @@ package struct StateSaving {
     /// Limits, names or models have changed, so a replay would judge the unsaved readings by the wrong ones.
     var hasNewRules = false
     private var held: HeldReadings?
+    private var budget = TrailBudget()
+    private var seriesCount = 0
     private var nextSlot = 0
 
     /// A periodic flush that has this many rows skips the further series whose saving can wait.
@@ -44,43 +46,64 @@ package struct StateSaving {
             owner.toWarm.formUnion(blind.map { Slot(UInt16($0)) })
             await owner.warmReady()
         }
-        let count = statuses.indices.reduce(0) {
-            $0 + (statuses[$1].devicesCount > 0 ? owner.slots[$1].series?.count ?? 0 : 0)
-        }
-        let mayWait = !exchange(&owner.saving.hasNewRules, with: false) && extent != .all
-        let sparing = mayWait && count <= RowTrail.seriesMax ? owner.store as? any SparingStore : nil
+        let filled = statuses.map { $0.devicesCount > 0 }
+        let count = filled.indices.reduce(0) { $0 + (filled[$1] ? owner.slots[$1].series?.count ?? 0 : 0) }
+        owner.saving.seriesCount = count
+        let isSpared = count <= (owner.store as? any SparingStore)?.sparedSeriesMax ?? 0
+        let hasNewRules = exchange(&owner.saving.hasNewRules, with: false)
+        let flushed = await flush(filled, isSpared && hasNewRules ? .all : extent, isSpared: isSpared, on: owner)
+        if flushed == nil, hasNewRules { owner.saving.hasNewRules = true }
+        return flushed
+    }
+
+    /// - Parameter filled: Whether each slot has devices.
+    private static func flush(_ filled: [Bool], _ extent: Extent, isSpared: Bool, on owner: isolated Scoring) async
+        -> Int?
+    {
+        let due = owner.saving.budget.takeDue(totalMax: RowTrail.totalMax)
         var (slotsCount, room, heard) = (0, Scoring.flushRowsMax, Set<DeviceID>())
-        while slotsCount < statuses.count, room > 0 {
+        while slotsCount < filled.count, room > 0 {
             var rows: [LatestRow] = []
-            while slotsCount < statuses.count, rows.count < partRows {
+            while slotsCount < filled.count, rows.count < partRows {
                 let (left, index) = (room - rows.count, owner.saving.nextSlot)
                 var waiting = StateReplay.Waiting()
-                if sparing != nil, statuses[index].devicesCount > 0 {
-                    waiting = StateReplay.takeWaiting(in: &owner.slots[index], now: owner.clock.moment)
+                if filled[index] {
+                    if isSpared, extent != .all, !due.contains(index) {
+                        waiting = StateReplay.takeWaiting(in: &owner.slots[index], now: owner.clock.moment)
+                    }
+                    heard.formUnion(waiting.heard)
+                    rows += owner.slots[index].takeChanged(
+                        atMost: left,
+                        maySkip: extent == .due && !due.contains(index) && Scoring.flushRowsMax - left >= rowsUsual,
+                        but: waiting.devices)
                 }
-                heard.formUnion(waiting.heard)
-                rows += owner.slots[index].takeChanged(
-                    atMost: left, maySkip: extent == .due && Scoring.flushRowsMax - left >= rowsUsual,
-                    but: waiting.devices)
+                owner.saving.budget.note(waiting.readingsCount, in: index)
                 // The current slot may have more changes.
                 guard rows.count < room else { break }
                 slotsCount += 1
-                owner.saving.nextSlot = (index + 1) % statuses.count
+                owner.saving.nextSlot = (index + 1) % filled.count
             }
             room -= rows.count
-            if let sparing { await hear(exchange(&heard, with: []), mayWait: extent == .due, in: sparing, on: owner) }
-            guard await write(rows, on: owner) else { return nil }
+            let isWritten = await write(rows, on: owner)
+            guard await hear(exchange(&heard, with: []), extent, on: owner), isWritten else { return nil }
         }
         return slotsCount
     }
 
-    private static func hear(
-        _ devices: Set<DeviceID>, mayWait: Bool, in store: any SparingStore, on owner: isolated Scoring
-    ) async {
-        guard !devices.isEmpty, (try? await store.hear(devices.sorted(), mayWait: mayWait)) == nil else { return }
+    /// Lets the store prepare for an owner of this size.
+    package static func adaptStore(besideOlderNodes: Bool, on owner: isolated Scoring) async {
+        guard owner.store.isReachable, let store = owner.store as? any SparingStore else { return }
+        await store.adapt(toSeries: owner.saving.seriesCount, besideOlderNodes: besideOlderNodes)
+    }
+
+    /// - Returns: false if the store is unavailable.
+    private static func hear(_ devices: Set<DeviceID>, _ extent: Extent, on owner: isolated Scoring) async -> Bool {
+        guard let store = owner.store as? any SparingStore else { return true }
+        if (try? await store.hear(devices.sorted(), mayWait: extent == .due)) != nil { return true }
         for (slot, own) in Dictionary(grouping: devices, by: Slot.init(of:)) {
             StateReplay.putBack(Set(own), in: &owner.slots[Int(slot.number)])
         }
+        return false
     }
 
     /// - Returns: false if the store is unavailable.

@@ -46,6 +46,8 @@ package struct LeaseLimits: Hashable, Sendable {
     package var stepDownPause: Int64 { 2 * seekInterval }
     /// How often the driver sends `tick`.
     package var tickInterval: Int64 { min(ttl / 30, 100_000) }
+    /// Whether a holder that ticks only once a second still has time for another attempt after a lost renewal.
+    package var mayRest: Bool { ttl >= 3_000_000 }
     /// Maximum number of release attempts. After that the lease is left to expire.
     package let releasesMax = 3
     /// Consecutive unanswered requests before the keeper counts as unreachable. Tolerates a single loss.

@@ -3,11 +3,23 @@ package import Telemetry
 /// A store whose `SavedRows` come with the readings since. Owners may therefore save a state seldom
 /// (docs/develop/decisions/0084).
 package protocol SparingStore: Sendable {
-    /// Does for devices that have reported what `ReadingStore.flush` does, without their rows.
-    /// - Parameter mayWait: If the node holds readings, this may be written with them.
+    /// An owner with more series saves each change, because a replay would keep the next one waiting.
+    var sparedSeriesMax: Int { get }
+
+    /// Call it every few seconds. The store may change its tables so that it can spare this owner.
+    func adapt(toSeries count: Int, besideOlderNodes: Bool) async
+
+    /// Does for devices that have reported what `ReadingStore.flush` does, without their rows. Call it without devices too.
+    /// - Parameter mayWait: Whether a later write may do it. The pruner needs the exact times.
     func hear(_ devices: [DeviceID], mayWait: Bool) async throws(StoreError)
 
-    /// Shows other processes whether this node holds readings back (docs/develop/decisions/0085).
+    /// Like `ReadingStore.saved`, for a caller that needs only the newest values.
+    func newest(in slots: [Slot]) async throws(StoreError) -> SavedRows
+}
+
+/// A store from which a node may hold readings back (docs/develop/decisions/0085).
+package protocol HoldingStore: Sendable {
+    /// Shows other processes whether this node does so now.
     func note(isHolding: Bool)
 
     /// Whether another process waits for those readings.
@@ -19,8 +31,8 @@ package enum RowTrail {
     /// A row is saved again after this many readings, or microseconds.
     package static let readingsMax = 64
     package static let lengthMax: Int64 = 600_000_000
-    /// An owner with more series saves each change, because a replay would keep the next one waiting.
-    package static let seriesMax = 2_000
+    /// An owner saves rows sooner if its trails have more readings than this. Their replay takes a second or two.
+    package static let totalMax = 320_000
     /// A store keeps no times of receipt, so a reading's own must be within these microseconds of that.
     package static let lagMax: Int64 = 15_000_000
 

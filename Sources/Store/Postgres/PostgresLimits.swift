@@ -67,6 +67,13 @@ enum PostgresLimits {
     static let sweepOnPrepareMicroseconds: Int64 = 2_000_000
     /// Rows of `reading_counts` that are added to `series` in one transaction.
     static let settledCountsMax: Int64 = 1_024
+    /// Beside a `LatestView`, the counts wait for so many seconds, or until there are so many of them or of their rows.
+    /// Each list of devices reads them all.
+    static let seldomCounts: (seconds: Int64, counts: Int64, rows: Int64) = (300, 300_000, 16_384)
+    /// See `SparingStore`. One flush can save all of these after a change of the limits.
+    static let sparedSeriesMax = 20_000
+    /// How long the change of `latest` to a view waits for running queries. All saving waits behind it.
+    static let viewLockMilliseconds = 1_000
     /// Pending counts are added to `series` after this many commits, unless a flush has added them.
     static let commitsBeforeSettling = 256
     /// A flush adds pending counts to `series` at most this often, since that rewrites the row of every active series.

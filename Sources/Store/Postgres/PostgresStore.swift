@@ -30,6 +30,8 @@ package final class PostgresStore: ReadingStore, ModelStore, AlertStore, FaultSt
     let reader: PostgresSession
     private let state = Mutex(State())
     let backlog = Mutex(CacheBacklog())
+    let viewPlan = Mutex(ViewPlan())
+    let heard = Mutex(HeardDevices())
     let chunks = ChunkManager()
     let proof = StoreProof()
     /// How often the node has noticed a step back.
@@ -81,6 +83,7 @@ package final class PostgresStore: ReadingStore, ModelStore, AlertStore, FaultSt
                 }
                 state.opened = opened
             }
+            if opened.flock == fresh { self.viewPlan.withLock { $0.noteCreated() } }
             self.proof.opened(opened.flock)
             self.chunks.server = opened.timescale
             self.chunks.forget()
@@ -153,7 +156,7 @@ package final class PostgresStore: ReadingStore, ModelStore, AlertStore, FaultSt
 
     /// Writes in several transactions, so that a deletion does not wait for all rows.
     package func flush(latest rows: [LatestRow]) async throws(StoreError) -> [Series] {
-        var rest = rows[...]
+        var rest = heard.withLock { $0.takeReports(from: rows, SystemClock().moment) }[...]
         var unknown: [Series] = []
         var refused = 0
         while !rest.isEmpty {
@@ -206,8 +209,11 @@ package final class PostgresStore: ReadingStore, ModelStore, AlertStore, FaultSt
     /// Folds the pending reading counts. A failure is harmless because they remain in `reading_counts`.
     private func settle() async {
         state.withLock { $0.settledAt = SystemClock().moment }
+        let isSeldom = hasLatestView
         do {
-            try await use(upkeep, "adding up counts") { link throws(Failure) in try ReadingCounts.settle(link) }
+            try await use(upkeep, "adding up counts") { link throws(Failure) in
+                try ReadingCounts.settle(isSeldom: isSeldom, link)
+            }
         } catch {
             log.debug("could not add up the reading counts; will retry later", metadata: ["error": "\(error)"])
         }
@@ -239,21 +245,6 @@ package final class PostgresStore: ReadingStore, ModelStore, AlertStore, FaultSt
         try await use(writer, "reading the checkpoint of \(log)", isRead: true) { link throws(Failure) in
             try link.select("\(CheckpointTable.ofLog) FOR SHARE", [.log(log)], CheckpointTable.row).first
         }
-    }
-
-    package func saved(in slots: [Slot]) async throws(StoreError) -> SavedRows {
-        var rest = Set(slots).sorted()[...]
-        var saved = SavedRows()
-        while !rest.isEmpty {
-            let part = rest.prefix(PostgresLimits.slotsPerQuery)
-            let more = try await use(reader, "reading latest rows", isRead: true) { link throws(Failure) in
-                try PostgresLatest.read(part, link)
-            }
-            saved.rows += more.rows
-            saved.lacking.formUnion(more.lacking)
-            rest = rest.dropFirst(part.count)
-        }
-        return saved
     }
 
     package func tombstones(in slots: [Slot], limit: Int) async throws(StoreError) -> [Tombstone] {

@@ -5,7 +5,8 @@ import Telemetry
 
 /// Lets another process, such as a backup, wait for the readings that a node holds back (docs/develop/decisions/0085).
 ///
-/// Each side locks one byte of the write lock's queue, beyond its places. The kernel frees both when a process ends.
+/// Each side locks bytes of the write lock's queue, beyond its places. The kernel frees them when a process ends.
+/// The file is empty unless a node that may hold readings runs, or has ended without storing them.
 final class HoldSign: Sendable {
     private struct State {
         var descriptor: Int32 = -1
@@ -13,7 +14,7 @@ final class HoldSign: Sendable {
     }
 
     private static let holding = SQLiteLimits.linePlacesCount
-    private static let awaiting = holding + 1
+    private static let (awaiting, running) = (holding + 1, holding + 2)
     /// A node looks twice a second. A busy one then holds the next readings at once, and a stopped one never lets go.
     private static let patience: Int64 = 3_000_000
     private static let pauseMicroseconds: UInt32 = 20_000
@@ -31,10 +32,25 @@ final class HoldSign: Sendable {
 
     func show(_ isHolding: Bool) {
         state.withLock {
-            if $0.descriptor < 0 { $0.descriptor = Self.openQueue(beside: path) }
+            if $0.descriptor < 0 {
+                $0.descriptor = Self.openQueue(beside: path, for: O_RDWR)
+                ByteLock(Self.running, in: $0.descriptor).set(F_RDLCK)
+                if ftruncate($0.descriptor, 1) == 0 { fsync($0.descriptor) }
+            }
             $0.isShown = isHolding
             ByteLock(Self.holding, in: $0.descriptor).set(isHolding ? F_RDLCK : F_UNLCK)
         }
+    }
+
+    /// Call it when the store closes.
+    func withdraw() { state.withLock { if $0.descriptor >= 0, !$0.isShown { _ = ftruncate($0.descriptor, 0) } } }
+
+    /// Whether the last node has ended without a chance to store what it held.
+    static func isLeftBehind(beside path: String) -> Bool {
+        let descriptor = openQueue(beside: path)
+        guard descriptor >= 0 else { return false }
+        defer { close(descriptor) }
+        return lseek(descriptor, 0, SEEK_END) > 0 && !ByteLock(running, in: descriptor).isHeldByOthers
     }
 
     /// Blocks until no node holds back readings from before the call.
@@ -49,7 +65,7 @@ final class HoldSign: Sendable {
         }
     }
 
-    private static func openQueue(beside path: String) -> Int32 {
-        open(DatabaseLocation(unchecked: DatabaseLocation.realPath(path) ?? path).queuePath, O_RDONLY | O_CLOEXEC)
+    private static func openQueue(beside path: String, for use: Int32 = O_RDONLY) -> Int32 {
+        open(DatabaseLocation(unchecked: DatabaseLocation.realPath(path) ?? path).queuePath, use | O_CLOEXEC)
     }
 }

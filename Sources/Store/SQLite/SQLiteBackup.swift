@@ -5,6 +5,9 @@ import Telemetry
 
 /// Copies a SQLite store page by page (https://www.sqlite.org/backup.html).
 package enum SQLiteBackup {
+    /// Whether a node has crashed, and its log may have readings that the store lacks.
+    package static func mayLackReadings(_ source: String) -> Bool { HoldSign.isLeftBehind(beside: source) }
+
     /// Copies one moment of the store, which nodes may write to meanwhile, and verifies the copy.
     /// - Parameter target: An empty file. The copy is complete in it, without a write-ahead log.
     package static func copy(_ source: String, to target: String) throws(StoreError) {

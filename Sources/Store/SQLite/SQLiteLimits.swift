@@ -1,5 +1,7 @@
 /// All size limits, timeouts and counts of this adapter.
 enum SQLiteLimits {
+    /// See `SparingStore`. The search for a series' last readings unpacks several blocks.
+    static let sparedSeriesMax = 2_000
     /// The page size of a new file. A usual block is 1 to 2 KiB: SQLite fills overflow pages of this size completely,
     /// while such blocks leave more than a quarter of a 4 KiB page empty.
     static let pageBytes = 1_024

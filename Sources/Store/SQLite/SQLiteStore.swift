@@ -84,6 +84,7 @@ package final class SQLiteStore: ReadingStore, ModelStore, AlertStore, FaultStor
             $0.isReachable = false
         }
         await writer.close()
+        holdSign.withdraw()
         state.withLock { $0.readers = nil }
     }
 

@@ -51,7 +51,7 @@ enum SilentDevices {
         guard limit > 0 else { return [] }
         let wanted =
             isHidden.map { " AND hidden = \($0 ? 1 : 0)" } ?? " AND \(SparedDevices.mayBeDeleted(seen: "?3", .sqlite))"
-        let isDue = GraceSQL.isOver(grace, heard: heard)
+        let isDue = GraceSQL.isOver(grace, heard: heard, .sqlite)
         let page = try connection.prepare(select("\(heard) <= ?1\(wanted) AND \(isDue) ORDER BY heard, name LIMIT ?2"))
         try page.bind(time.microseconds, 1)
         try page.bind(Int64(limit), 2)

@@ -11,7 +11,7 @@ extension Writer {
             let select = try connection.prepare(
                 """
                 SELECT id, name FROM devices WHERE hidden = 0 AND \(SilentDevices.heard) <= ?
-                AND \(GraceSQL.isOver(grace, heard: SilentDevices.heard))
+                AND \(GraceSQL.isOver(grace, heard: SilentDevices.heard, .sqlite))
                 AND \(KeptDevices.notKept) ORDER BY id LIMIT ?
                 """)
             try select.bind(time.microseconds, 1)

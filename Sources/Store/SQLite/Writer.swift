@@ -14,7 +14,7 @@ actor Writer {
     let clock: @Sendable () -> Instant
     let log: Logger
     nonisolated let damage = DamageNote()
-    /// When devices have reported, as far as the file lacks it. `RowTrail.seriesMax` bounds their number.
+    /// When devices have reported, as far as the file lacks it. `sparedSeriesMax` bounds their number.
     var heard: [DeviceID: Instant] = [:]
     private let reserveBytes: Int64
     private var session: WriteSession?

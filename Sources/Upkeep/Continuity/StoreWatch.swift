@@ -22,7 +22,7 @@ package protocol StoreWatchHome: Sendable {
 package actor StoreWatch: StoreWitness {
     /// How often the mark advances without a write, in microseconds. The span in an alarm begins at most so much too early.
     /// A file gets the longer period, because it may lie on a memory card.
-    private static let markEvery: (server: Int64, file: Int64) = (10_000_000, 60_000_000)
+    private static let markEvery: (server: Int64, file: Int64) = (10_000_000, 300_000_000)
     /// For how long a step is reported after its repair, in microseconds. Its alarm stays until somebody has seen it.
     private static let reportedFor: Int64 = 120_000_000
     /// An idle node reads its checkpoint again within so many microseconds.

@@ -2,6 +2,7 @@ import ArgumentParser
 import Foundation
 import Logging
 import Ports
+import Store
 import Telemetry
 
 /// `starling backup`.
@@ -37,6 +38,10 @@ struct BackupCommand: AsyncParsableCommand {
             let flock = try await StoreAssembly.keeper(found.address, origin: found.origin).record().flock
             try Backup.write(found.address, origin: found.origin, to: file)
             StandardOutput.put("Flock \(flock) is backed up in \(file).")
+            guard case .sqlite(let path) = found.address, SQLiteBackup.mayLackReadings(path) else { return }
+            StandardError.put(
+                "Warning: the node did not stop in order, so the backup may lack its last readings. "
+                    + "Start the node, which stores them from its log, and make another backup.")
         } catch let error as StoreError {
             throw Failure("no backup was written to \(file): \(error)")
         }

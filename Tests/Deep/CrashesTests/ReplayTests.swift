@@ -66,7 +66,7 @@ extension Serial {
                     _ = try plant.node.waitForLedger { $0.pending == 0 }
                     let stored = max(last, try database.int(heard))
                     try #require(try plant.ask("POST", "/data", body) == 202)
-                    try plant.wait("a flush") { try database.int(heard) > stored }
+                    try plant.wait("a flush") { try plant.node.ledger().pending == 0 && database.int(heard) > stored }
                     isWaiting = try before > 0 && database.int(saved) == before
                 }
                 try #require(isWaiting)

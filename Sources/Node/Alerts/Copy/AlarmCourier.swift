@@ -58,7 +58,7 @@ final class AlarmCourier: Sendable {
     }
 
     func run() async {
-        while await Metronome.pause(for: Self.period) {
+        while await Metronome.doze(for: Self.period, if: owners.isEmpty) {
             let owners = owners
             positions.withLock { $0 = $0.filter { owners.contains($0.key) } }
             await fetch(from: Array(owners.shuffled().prefix(1)))

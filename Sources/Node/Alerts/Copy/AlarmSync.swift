@@ -39,7 +39,7 @@ struct AlarmSync: Sendable {
                 known = nil
             }
             let rest = min(start.duration(to: .now) * Self.rest.times, Self.rest.longest)
-            guard await Metronome.pause(for: max(Self.period, rest)) else { return }
+            guard await Metronome.doze(for: max(Self.period, rest), if: known != nil) else { return }
         }
     }
 

@@ -19,7 +19,10 @@ enum ReadingCounts {
 
     /// Folds the pending counts into `series.readings`, unless another node is doing so. Counts of series deleted in
     /// the meantime are dropped.
-    static func settle(_ link: Link) throws(Failure) {
+    /// - Parameter isSeldom: Whether to wait until they are old or many.
+    static func settle(isSeldom: Bool = false, _ link: Link) throws(Failure) {
+        if isSeldom, try !areDue(link) { return }
+        let rowsMax = isSeldom ? PostgresLimits.seldomCounts.rows : PostgresLimits.settledCountsMax
         try link.transaction { link throws(Failure) in
             let turn = try link.query("SELECT pg_try_advisory_xact_lock($1)", [AdvisoryLock.settling])
             guard turn.bool(0, 0) else { return }
@@ -34,8 +37,19 @@ enum ReadingCounts {
                     FROM gone, unnest(gone.series, gone.readings) AS one (series, readings)
                     GROUP BY one.series)
                 UPDATE series SET readings = series.readings + sums.readings FROM sums WHERE series.id = sums.series
-                """, [.int64(PostgresLimits.settledCountsMax)])
+                """, [.int64(rowsMax)])
         }
+    }
+
+    private static func areDue(_ link: Link) throws(Failure) -> Bool {
+        let (age, counts, rows) = PostgresLimits.seldomCounts
+        return try link.query(
+            """
+            SELECT coalesce(abs(extract(epoch FROM now() - min(at))) >= $1 OR sum(cardinality(series)) >= $2, false)
+                OR count(*) >= $3
+            FROM reading_counts
+            """, [.int64(age), .int64(counts), .int64(rows)]
+        ).bool(0, 0)
     }
 
     /// A CTE named `pending` with the counts, by series, that are not yet in `series.readings`.
@@ -49,7 +63,7 @@ enum ReadingCounts {
         """
         pending AS (
             SELECT one.series, sum(one.readings)::bigint AS readings
-            FROM reading_counts, unnest(reading_counts.series, reading_counts.readings) AS one (series, readings)
+            FROM (SELECT unnest(series) AS series, unnest(readings) AS readings FROM reading_counts) AS one
             \(chosen) GROUP BY one.series)
         """
     }

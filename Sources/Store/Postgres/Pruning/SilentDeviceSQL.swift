@@ -26,7 +26,8 @@ enum SilentDeviceSQL {
         let rows = try link.query(
             """
             SELECT \(heard), min(latest.usual_interval) FILTER (WHERE latest.usual_interval > 0)
-            FROM devices LEFT JOIN series ON series.device = devices.id LEFT JOIN latest ON latest.series = series.id
+            FROM devices LEFT JOIN series ON series.device = devices.id
+            LEFT JOIN saved_rows AS latest ON latest.series = series.id
             WHERE \(heard) > $1 GROUP BY devices.id
             """, [.time(approved)])
         var census = Census()
@@ -46,7 +47,7 @@ enum SilentDeviceSQL {
             isHidden.map { " AND hidden = \($0)" } ?? " AND \(SparedDevices.mayBeDeleted(seen: "$3", .postgres))"
         let page = """
             SELECT id, name, hidden, \(heard) AS heard FROM devices WHERE \(heard) <= $1\(wanted)
-            AND \(GraceSQL.isOver(grace, heard: heardMicroseconds))
+            AND \(GraceSQL.isOver(grace, heard: heardMicroseconds, .postgres))
             AND \(KeptDevices.notKept) ORDER BY heard, name LIMIT $2
             """
         var parameters: [Parameter] = [.time(time), .int64(Int64(limit))]
@@ -104,7 +105,7 @@ enum SilentDeviceSQL {
                 """
                 WITH silent AS MATERIALIZED (
                     SELECT id FROM devices WHERE NOT hidden AND \(heard) <= $1 AND \(KeptDevices.notKept)
-                    AND \(GraceSQL.isOver(grace, heard: heardMicroseconds))
+                    AND \(GraceSQL.isOver(grace, heard: heardMicroseconds, .postgres))
                     ORDER BY id LIMIT $2 FOR NO KEY UPDATE),
                 gone AS (
                     UPDATE devices SET hidden = true FROM silent WHERE devices.id = silent.id RETURNING devices.name)

@@ -52,7 +52,7 @@ enum DeletionSQL {
             """
             INSERT INTO deleted_series (series) SELECT id FROM series WHERE device = ANY ($1) ON CONFLICT DO NOTHING
             """,
-            "DELETE FROM latest WHERE \(ofSeries)",
+            "DELETE FROM saved_rows WHERE \(ofSeries)",
             "DELETE FROM silences WHERE \(ofSeries)",
             "DELETE FROM shadow_scores WHERE \(ofSeries)",
             "DELETE FROM unscored_spans WHERE \(ofSeries)",

@@ -17,11 +17,20 @@ enum PostgresDeviceListing {
         try rows("WHERE name = $1", [.text(device.text)], link).first
     }
 
+    /// Beside a `LatestView`, a device's row lags behind the readings that follow its saved states.
+    private static let lastHeard = """
+        greatest(last_heard, CASE WHEN (SELECT max(schema_version) FROM flock) = \(LatestView.schemaVersion) THEN (
+            SELECT least(max(latest.last_heard), now()) FROM series
+            JOIN saved_rows ON saved_rows.series = series.id JOIN latest ON latest.series = series.id
+            WHERE series.device = devices.id AND latest.time > saved_rows.time HAVING count(*) > 0) END)
+        """
+
     private static func rows(_ page: String, _ parameters: [Parameter], _ link: Link) throws(Failure) -> [DeviceRow] {
         let rows = try link.query(
             """
             WITH page AS MATERIALIZED (
-                SELECT id, name, first_seen, last_heard, hidden, \(RetiredDevices.isRetired(.postgres)) AS is_retired
+                SELECT id, name, first_seen, \(lastHeard) AS last_heard, hidden,
+                    \(RetiredDevices.isRetired(.postgres)) AS is_retired
                 FROM devices \(page)),
             \(ReadingCounts.pending)
             SELECT page.name, page.first_seen, page.last_heard, page.hidden, series.metric,

@@ -2,7 +2,7 @@ import Ports
 import SQL
 import Telemetry
 
-/// The table `latest`.
+/// The rows that owners save.
 enum PostgresLatest {
     /// Writes one batch of a flush.
     /// - Returns: The series unknown to the store, and the number of rows that cannot be stored.
@@ -50,7 +50,8 @@ enum PostgresLatest {
     private static func upsert(_ rows: [(id: Int64, row: LatestRow)], _ models: [ModelID: Int32]) -> Link.Statement {
         .init(
             """
-            INSERT INTO latest (series, time, value, score, result, late, model, last_heard, usual_interval, state)
+            INSERT INTO saved_rows AS latest
+                (series, time, value, score, result, late, model, last_heard, usual_interval, state)
             SELECT * FROM unnest($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)
             ON CONFLICT (series) DO UPDATE SET
                 time = excluded.time, value = excluded.value, score = excluded.score, result = excluded.result,
@@ -89,16 +90,40 @@ enum PostgresLatest {
             """, [.int64s(devices.sorted())])
     }
 
-    static func read(_ slots: ArraySlice<Slot>, _ link: Link) throws(Failure) -> SavedRows {
+    /// Does the same for devices that reported so many microseconds ago. An old report does not undo a retirement.
+    static func hear(_ reports: [(device: DeviceID, age: Int64)], _ link: Link) throws(Failure) {
+        let update = Link.Statement(
+            """
+            UPDATE devices SET hidden = false,
+                last_heard = greatest(devices.last_heard, now() - heard.age * interval '1 microsecond')
+            FROM (
+                SELECT id, age FROM unnest($1, $2) AS given (name, age) JOIN devices ON devices.name = given.name COLLATE "C"
+                WHERE age = 0 OR NOT \(RetiredDevices.isRetired(.postgres))
+                ORDER BY id FOR NO KEY UPDATE OF devices) AS heard
+            WHERE devices.id = heard.id
+            """, [.texts(reports.map(\.device.text)), .int64s(reports.map(\.age))])
+        try link.transaction { link throws(Failure) in
+            _ = try link.pipeline([DeletionLock.keepOut, genericPlans, update])
+        }
+    }
+
+    /// - Parameter isFresh: Whether to take the newest values, where those are not the saved ones.
+    /// - Returns: Also the number of each row's series.
+    static func read(_ slots: ArraySlice<Slot>, isFresh: Bool, _ link: Link) throws(Failure) -> (
+        SavedRows, ids: [Int64]
+    ) {
         let rows = try link.query(
             """
-            SELECT \(LatestTable.columns)
+            SELECT \(LatestTable.columns), series.id
             FROM devices
             JOIN series ON series.device = devices.id
-            LEFT JOIN latest ON latest.series = series.id
+            LEFT JOIN \(isFresh ? "latest" : "saved_rows AS latest") ON latest.series = series.id
             LEFT JOIN model_ids ON model_ids.id = latest.model
             WHERE devices.slot = ANY ($1) AND NOT \(RetiredDevices.isRetired(.postgres))
             """, [.int32s(slots.map { Int32($0.number) })])
-        return rows.indices.reduce(into: SavedRows()) { LatestTable.add(rows[$1], to: &$0) }
+        return (
+            rows.indices.reduce(into: SavedRows()) { LatestTable.add(rows[$1], to: &$0) },
+            rows.indices.filter { !rows.isNull($0, 2) }.map { rows.int64($0, 12) }
+        )
     }
 }

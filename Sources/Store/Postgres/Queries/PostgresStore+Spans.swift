@@ -19,7 +19,7 @@ extension PostgresStore {
                 count += try part.delete(from: table, id, link)
             }
             _ = try part.delete(from: "shadow_scores", id, link)
-            if choice.includesLatest { try link.run("DELETE FROM latest \(SpanDeletion.rows)", part.values(id)) }
+            if choice.includesLatest { try link.run("DELETE FROM saved_rows \(SpanDeletion.rows)", part.values(id)) }
             _ = try link.pipeline([Outline.turn])
             try link.run(
                 "DELETE FROM outlines WHERE series = $1 AND stretch >= $2 AND stretch < $3", part.stretches(id))

@@ -289,6 +289,6 @@ enum PostgresMigrations {
         ActTable.addition(.postgres), SQLDialect.postgres.receiptColumns,
         SQLDialect.postgres.findingColumns, MemberTable.endings,
         UnscoredTable.addition, ImportClaims.addition(.postgres), BackdatedTable.addition,
-        JournalTable.bodies(.postgres), PackedDay.addition, PointViews.addition,
+        JournalTable.bodies(.postgres), PackedDay.addition, PointViews.addition, LatestView.addition,
     ]
 }

@@ -71,9 +71,9 @@ enum PostgresOpening {
             guard row.count == 1 else { throw unusable("\(url) has no flock row: it is damaged, restore a backup") }
             version = row.int32(0, 0)
         }
-        guard (0...PostgresMigrations.newest).contains(version) else {
+        guard (0...LatestView.schemaVersion).contains(version) else {
             throw unusable(
-                "\(url) has schema \(version), this program knows up to \(PostgresMigrations.newest): "
+                "\(url) has schema \(version), this program knows up to \(LatestView.schemaVersion): "
                     + "start a newer starling, or another store")
         }
         for step in PostgresMigrations.all.dropFirst(Int(version)) { try link.script(step) }

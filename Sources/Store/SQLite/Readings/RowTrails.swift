@@ -3,12 +3,19 @@ package import Ports
 import SQL
 package import Telemetry
 
-extension SQLiteStore: SparingStore {
+extension SQLiteStore: SparingStore, HoldingStore {
+    package var sparedSeriesMax: Int { SQLiteLimits.sparedSeriesMax }
+
+    package func adapt(toSeries _: Int, besideOlderNodes _: Bool) {}
+
     package func hear(_ devices: [DeviceID], mayWait: Bool) async throws(StoreError) {
+        guard !devices.isEmpty else { return }
         let waits = mayWait && holdSign.isShown
         try await reaching { () async throws(StoreError) in try await self.writer.hear(devices, waits: waits) }
         if !waits { await sweep(for: 0) }
     }
+
+    package func newest(in slots: [Slot]) async throws(StoreError) -> SavedRows { try await saved(in: slots) }
 
     package func note(isHolding: Bool) { holdSign.show(isHolding) }
 
@@ -21,7 +28,7 @@ extension ReadingTables {
 
     /// See `SavedRows.later`. A flush may come a little after a trail is full, so this reads two.
     func readings(after rows: [LatestRow]) throws(StoreError) -> [Series: [HistoryPoint]] {
-        guard rows.count <= Self.ownersMax * RowTrail.seriesMax else { return [:] }
+        guard rows.count <= Self.ownersMax * SQLiteLimits.sparedSeriesMax else { return [:] }
         var asked: [(id: Int64, row: LatestRow)] = []
         for row in rows where RowTrail.mayFollow(row.age, row.verdict) && row.time.microseconds < .max {
             asked.append((try SeriesLookUp.id(of: row.series, connection), row))

@@ -1,0 +1,184 @@
+import Depth
+import Harness
+import Ports
+import SQL
+import Telemetry
+import Testing
+
+@testable import Store
+@testable import StoreKit
+
+@Suite("The table latest as a view", .enabled(if: Server.isInstalled, .noPostgres), .tags(.seeded))
+struct LatestViewTests {
+    private static let series = PostgresWork().series(0)
+    private static let slots = [Slot(of: series.device)]
+
+    /// One series with a saved row at its first reading, and three later ones. The last is an anomaly.
+    private struct Setting {
+        let server: PostgresServer
+        let database: String
+        let store: PostgresStore
+        let start = Instant.now.advanced(byMicroseconds: -60_000_000)
+
+        init(_ mode: Mode = .plain) async throws {
+            server = try Server.shared(mode)
+            database = try server.database()
+            store = try Server.store(server.address(database))
+            _ = try await store.prepare()
+            let work = PostgresWork()
+            _ = try await work.register(store)
+            let readings = (0..<4).map { [start] in
+                Reading(series: series, time: start.advanced(byMicroseconds: $0 * 10_000_000), value: Double($0))
+            }
+            var verdicts = VerdictBatch(repeating: .learning, count: 3)
+            verdicts.append(Verdict(result: .anomaly, score: 1, model: .states, isLate: false))
+            let batch = ScoredBatch(
+                position: .start, readings: ReadingBatch(receivedAt: start, readings: readings), verdicts: verdicts)
+            _ = try await store.commit(
+                StoreTransaction(
+                    log: work.log, writer: PostgresWork.writer, start: .start, end: batch.end, batches: [batch],
+                    damaged: 0, accepted: batch.end))
+            try await save(0)
+        }
+
+        func save(_ number: Int64) async throws {
+            let time = start.advanced(byMicroseconds: number * 10_000_000)
+            let row = LatestRow(
+                series: series, time: time, value: Double(number), verdict: .learning, lastHeard: time,
+                usualInterval: 10_000_000, state: [7])
+            #expect(try await store.flush(latest: [row]) == [])
+        }
+
+        func grow() async { await store.adapt(toSeries: ViewPlan.seriesMin + 1, besideOlderNodes: false) }
+
+        @discardableResult func run(_ sql: String) throws -> String { try server.run(sql, in: database) }
+    }
+
+    @Test(arguments: Mode.atThisDepth)
+    func itKeepsItsColumnsAndReadersAndStaysFresh(mode: Mode) async throws {
+        let setting = try await Setting(mode)
+        let columns = """
+            SELECT string_agg(column_name || data_type, ',' ORDER BY ordinal_position) FROM information_schema.columns
+            WHERE table_name = 'latest'
+            """
+        let before = try setting.run(columns)
+        try setting.run("GRANT SELECT ON latest TO pg_monitor")
+        #expect(try await setting.store.saved(in: Self.slots).later.isEmpty && setting.store.sparedSeriesMax == 0)
+        await setting.grow()
+        #expect(setting.store.sparedSeriesMax > ViewPlan.seriesMin)
+        #expect(try setting.run(columns) == before)
+        #expect(try setting.run("SELECT has_table_privilege('pg_monitor', 'latest', 'SELECT')") == "t")
+        #expect(try setting.run("SELECT value, last_heard = time FROM latest") == "2|t")
+        let saved = try await setting.store.saved(in: Self.slots)
+        #expect(saved.rows.map(\.value) == [0] && saved.later[Self.series]?.map(\.value) == [1, 2, 3])
+        #expect(try await setting.store.newest(in: Self.slots).rows.map(\.value) == [2])
+        try await setting.save(3)
+        #expect(try setting.run("SELECT value FROM latest") == "3")
+        #expect(try await setting.store.delete(Self.series.device) != nil)
+        #expect(try setting.run("SELECT count(*) FROM latest") == "0")
+        await setting.store.close()
+    }
+
+    @Test func aProcedureBringsTheTableBack() async throws {
+        let setting = try await Setting()
+        await setting.grow()
+        let other = try Server.store(setting.server.address(setting.database))
+        _ = try await other.prepare()
+        await other.adapt(toSeries: 0, besideOlderNodes: false)
+        #expect(other.hasLatestView)
+        try setting.run("GRANT SELECT ON latest TO pg_monitor; CALL latest_as_table(); CALL latest_as_table()")
+        let shape = """
+            SELECT relkind, schema_version, has_table_privilege('pg_monitor', 'latest', 'SELECT')
+            FROM pg_class, flock WHERE relname = 'latest'
+            """
+        #expect(try setting.run(shape) == "r|4|t")
+        try await setting.save(1)
+        #expect(try setting.run("SELECT value FROM latest") == "1")
+        for store in [setting.store, other] { await store.close() }
+    }
+
+    @Test(arguments: [
+        "CREATE VIEW mine AS SELECT value FROM latest", "GRANT SELECT (value) ON latest TO pg_monitor",
+        "CREATE FUNCTION mine() RETURNS bigint BEGIN ATOMIC SELECT count(*) FROM latest; END",
+        "CREATE TRIGGER mine BEFORE UPDATE ON latest FOR EACH ROW EXECUTE FUNCTION suppress_redundant_updates_trigger()",
+        "CREATE PUBLICATION mine FOR TABLE latest", "ALTER TABLE latest ENABLE ROW LEVEL SECURITY",
+    ])
+    func whatSomebodyHasBuiltOnItKeepsTheTable(sql: String) async throws {
+        let setting = try await Setting()
+        try setting.run(sql)
+        await setting.grow()
+        #expect(try setting.store.sparedSeriesMax == 0 && setting.run("SELECT schema_version FROM flock") == "4")
+        await setting.store.close()
+    }
+
+    @Test func theListOfDevicesIsAheadOfTheirRows() async throws {
+        let setting = try await Setting()
+        await setting.grow()
+        try setting.run("UPDATE devices SET last_heard = now() - interval '2 minutes'")
+        let device = Self.series.device
+        #expect(try await setting.store.device(device)?.lastHeard == setting.start.advanced(byMicroseconds: 20_000_000))
+        let isRecent = "SELECT last_heard > now() - interval '1 minute' FROM devices"
+        try await setting.store.hear([device], mayWait: true)
+        #expect(try setting.run(isRecent) == "t")
+        try setting.run("UPDATE devices SET last_heard = now() - interval '2 minutes'")
+        try await setting.store.hear([device], mayWait: true)
+        #expect(try setting.run(isRecent) == "f")
+        try await setting.store.hear([], mayWait: false)
+        #expect(try setting.run(isRecent) == "t")
+        await setting.store.close()
+    }
+
+    @Test func aReportThatHasWaitedUndoesNoRetirement() async throws {
+        let setting = try await Setting()
+        for _ in 0..<2 { try await setting.store.hear([Self.series.device], mayWait: true) }
+        try setting.run("UPDATE devices SET hidden = true")
+        #expect(try await setting.store.retire(Self.series.device, by: "Ada"))
+        try await setting.store.hear([], mayWait: false)
+        #expect(try await setting.store.device(Self.series.device)?.isRetired == true)
+        await setting.store.close()
+    }
+}
+
+struct SparingPlanTests {
+    private static func moment(_ seconds: Int64) -> Moment { Moment(microseconds: seconds * 1_000_000) }
+
+    @Test func theViewWaitsForAnHourWithoutOlderNodes() {
+        var plan = ViewPlan()
+        plan.noteCreated()
+        let steps: [(Int64, Int, Bool)] = [
+            (0, 2_000, false), (5, 9_000, false), (10, 9_000, true), (3_600, 9_000, false), (3_610, 9_000, false),
+        ]
+        let looks = steps.map { plan.look(seriesCount: $1, besideOlderNodes: $2, Self.moment($0)) }
+        #expect(looks == [false, nil, false, false, true])
+        plan.note(exists: true)
+        plan.note(exists: false)
+        #expect(plan.look(seriesCount: 9_000, besideOlderNodes: false, Self.moment(3_700)) == false)
+    }
+
+    @Test func aDeviceIsWrittenOnceInALagAndExactlyAtItsEnd() {
+        var (heard, written) = (HeardDevices(), [Int64]())
+        for second in stride(from: Int64(0), to: 900, by: 10) {
+            let now = Self.moment(second)
+            let due = heard.due(after: second <= 300 ? [DeviceID(unchecked: "a")] : [], mayWait: true, now)
+            heard.noteStored(due, now)
+            written += due.map { second - $0.age / 1_000_000 }
+        }
+        #expect(written == [0, 120, 240, 300])
+    }
+
+    @Test func thePrunerGetsEachTimeOnceAndExactly() {
+        var (heard, written, device) = (HeardDevices(), [Int64](), DeviceID(unchecked: "a"))
+        for second in stride(from: Int64(0), through: 180, by: 10) {
+            let now = Self.moment(second)
+            let isTaken = second == 110 && heard.takes(device, now)
+            for mayWait in second.isMultiple(of: 60) ? [true, false, false] : [true] {
+                let due = heard.due(after: second < 110 && mayWait ? [device] : [], mayWait: mayWait, now)
+                heard.noteStored(due, now)
+                written += due.map { second - $0.age / 1_000_000 }
+            }
+            #expect(isTaken == (second == 110))
+        }
+        let isTaken = heard.takes(device, Self.moment(180))
+        #expect(written == [0, 60, 110] && !isTaken)
+    }
+}
