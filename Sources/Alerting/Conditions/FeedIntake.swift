@@ -43,7 +43,9 @@ enum FeedIntake {
             }
             // The fault returns after the alarms that seem to cover it, and has a start of its own among the others.
             // A store refuses an alarm that starts at the very time of its device's deletion.
-            var start = past.reduce(episode.start) {
+            // A silence after a reading without a date may follow any dated one, so it is sure only from now on.
+            let isUndated = episode.kind == .silence && episode.start < LogClock.datedFrom
+            var start = past.reduce(isUndated && step.time >= LogClock.datedFrom ? step.time : episode.start) {
                 max($0, $1.episode.end?.advanced(byMicroseconds: $1.episode.ending == .deleted ? 1 : 0) ?? $0)
             }
             while entries.contains(where: { $0.alert.through == start || $0.episode.start == start }) {

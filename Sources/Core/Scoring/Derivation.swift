@@ -67,15 +67,15 @@ package struct Derivation: Sendable {
         }
 
         /// The first rows that may have the operand's former value, if this reading changes it.
-        func outdated(by value: Double, of place: Int, at time: Instant, isHistory: Bool) -> ClosedRange<Instant>? {
-            guard let old = known[place], old.time < time, old.value != value else { return nil }
+        /// - Parameter isWhole: Whether all operands have a reading of that time in the request.
+        func outdated(by value: Double, of place: Int, at time: Instant, isHistory: Bool, isWhole: Bool)
+            -> ClosedRange<Instant>?
+        {
+            guard let old = known[place] else { return nil }
+            if isHistory, !isWhole, time < min(old.time, derivedAt) { return time...time }
+            guard old.time < time, old.value != value else { return nil }
             if time < derivedAt { return time...derivedAt }
             return isInherited && !isHistory && known.contains { $0.map(old.isRarer) == true } ? time...time : nil
-        }
-
-        /// Whether a reading lies before others of its operand, whose former value may have given rows after it.
-        func fillsGap(of place: Int, at time: Instant) -> Bool {
-            time < derivedAt && time < known[place]?.time ?? time
         }
 
         /// The time that all operands have reached.
@@ -217,10 +217,10 @@ package struct Derivation: Sendable {
             let isReplacement =
                 time == partners.derivedAt && own.keys.contains { partners.known[$0]?.time ?? time < time }
             for (place, value) in own {
-                if let span = partners.outdated(by: value, of: place, at: time, isHistory: isHistory) {
+                if let span = partners.outdated(
+                    by: value, of: place, at: time, isHistory: isHistory, isWhole: own.count == count)
+                {
                     late.add(span, of: series, to: \.outdated)
-                } else if isHistory, own.count < count, partners.fillsGap(of: place, at: time) {
-                    late.add(time...time, of: series, to: \.outdated)
                 }
                 partners.take(value, of: place, at: time, isKept: !isHistory && own.count < count, isHistory: isHistory)
             }

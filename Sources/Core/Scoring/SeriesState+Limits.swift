@@ -78,8 +78,11 @@ extension SeriesState {
             keepVigil { $0.afterImport = time...reading.time }
         }
         let known = index.limits(of: series)
-        if !known.isEmpty { followTrend(reading, known) }
-        if !known.isEmpty, !reading.isHistory { suspectGap(before: reading) }
+        if !known.isEmpty {
+            followTrend(reading, known)
+            followLead(over: reading, now)
+            if !reading.isHistory { suspectGap(before: reading) }
+        }
         guard !known.isEmpty || limits.isBeyond else { return nil }
         limits.passOn(verdict, of: held, to: known)
         let before = limits
@@ -126,7 +129,8 @@ extension SeriesState {
         guard let time else { return max(0, reading.lag) }
         let step = reading.time.microseconds(since: time)
         let pause = reading.receivedAt.microseconds(since: lastHeard)
-        return max(0, step / 2 > pause ? reading.lag : min(reading.lag, max(0, pause) - step))
+        let lag = reading.lag - (vigil?.clockLead ?? 0)
+        return max(0, step / 2 > pause ? lag : min(lag, max(0, pause) - step))
     }
 
     /// Checks a reading that is older than the newest. History counts only if it fills a recent gap of a live series.
@@ -169,7 +173,7 @@ extension SeriesState {
         guard let time, !verdict.isLate, !known.isEmpty else { return Watched() }
         let waited = max(0, now.microseconds(since: heardAt))
         let heldFor = isAwaited ? max(0, heldElsewhere(at: wall) - waited) : vigil?.heldFor ?? 0
-        watchClock(at: wall)
+        watchClock(at: wall, now)
         let until = time.advanced(byMicroseconds: waited).advanced(
             byMicroseconds: waited < Self.backlogGrace ? 0 : heldFor)
         let (before, value) = (limits, heldValue(after: waited))

@@ -106,6 +106,12 @@ import Testing
         expectNoFinding(in: OracleWorld(seed: 1_719_258, hasReader: true))
     }
 
+    @Test func aSilenceAfterAReadingOf1970CoversNoDatedReading() {
+        expectNoFinding(in: OracleWorld(seed: 1_837_538, hasReader: true, savesSeldom: true))
+    }
+
+    @Test func aLeapOfTheClockShortensNoWait() { expectNoFinding(in: OracleWorld(seed: 1_841_312, hasReader: true)) }
+
     @Test func aSilenceAfterAReadingOf1970IsAReturn() {
         expectNoFinding(in: OracleWorld(seed: 1_730_204, hasReader: true))
     }
