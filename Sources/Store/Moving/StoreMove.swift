@@ -59,7 +59,9 @@ package struct StoreMove: Sendable {
             try link.script(first)
             for table in tables + (withFlock ? ["flock"] : []) { try TableMove.copy(table, from: file, to: link) }
             guard withFlock else { return }
-            try link.run("UPDATE flock SET schema_version = $1", [.int64(Int64(PostgresMigrations.newest))])
+            try link.run(
+                "UPDATE flock SET schema_version = $1 + \(LatestView.isMade)::integer",
+                [.int64(Int64(PostgresMigrations.newest))])
         }
     }
 

@@ -15,7 +15,7 @@ final class HoldSign: Sendable {
 
     private static let holding = SQLiteLimits.linePlacesCount
     private static let (awaiting, running) = (holding + 1, holding + 2)
-    /// A node looks twice a second. A busy one then holds the next readings at once, and a stopped one never lets go.
+    /// A node looks at least once a second. A busy one then holds the next readings at once, and a stopped one never lets go.
     private static let patience: Int64 = 3_000_000
     private static let pauseMicroseconds: UInt32 = 20_000
 

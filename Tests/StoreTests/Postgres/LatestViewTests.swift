@@ -97,6 +97,16 @@ struct LatestViewTests {
         for store in [setting.store, other] { await store.close() }
     }
 
+    @Test(arguments: [false, true]) func aLaterMigrationIsNotTakenForTheView(hasView: Bool) async throws {
+        let setting = try await Setting()
+        if hasView { await setting.grow() }
+        try setting.run("UPDATE flock SET schema_version = schema_version + 1")
+        let other = try Server.store(setting.server.address(setting.database))
+        let error = await #expect(throws: StoreError.self) { try await other.prepare() }
+        #expect(error?.message.contains("start a newer starling") == true)
+        for store in [setting.store, other] { await store.close() }
+    }
+
     @Test(arguments: [
         "CREATE VIEW mine AS SELECT value FROM latest", "GRANT SELECT (value) ON latest TO pg_monitor",
         "CREATE FUNCTION mine() RETURNS bigint BEGIN ATOMIC SELECT count(*) FROM latest; END",

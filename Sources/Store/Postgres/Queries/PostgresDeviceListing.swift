@@ -19,7 +19,7 @@ enum PostgresDeviceListing {
 
     /// Beside a `LatestView`, a device's row lags behind the readings that follow its saved states.
     private static let lastHeard = """
-        greatest(last_heard, CASE WHEN (SELECT max(schema_version) FROM flock) = \(LatestView.schemaVersion) THEN (
+        greatest(last_heard, CASE WHEN \(LatestView.isMade) THEN (
             SELECT least(max(latest.last_heard), now()) FROM series
             JOIN saved_rows ON saved_rows.series = series.id JOIN latest ON latest.series = series.id
             WHERE series.device = devices.id AND latest.time > saved_rows.time HAVING count(*) > 0) END)

@@ -29,9 +29,14 @@ enum PostgresOpening {
                 SET LOCAL statement_timeout = \(PostgresLimits.migrationMilliseconds);
                 SET LOCAL lock_timeout = \(PostgresLimits.migrationMilliseconds)
                 """)
-            try link.query("SELECT 1 FROM (SELECT pg_advisory_xact_lock($1)) AS turn", [AdvisoryLock.migrating])
+            try awaitTurn(link)
             return try body(link)
         }
+    }
+
+    /// Takes the migration lock until the transaction ends.
+    static func awaitTurn(_ link: Link) throws(Failure) {
+        try link.query("SELECT 1 FROM (SELECT pg_advisory_xact_lock($1)) AS turn", [AdvisoryLock.migrating])
     }
 
     private static func checkServer(_ link: Link, _ url: PostgresURL, log: Logger) throws(Failure) {
@@ -71,12 +76,14 @@ enum PostgresOpening {
             guard row.count == 1 else { throw unusable("\(url) has no flock row: it is damaged, restore a backup") }
             version = row.int32(0, 0)
         }
-        guard (0...LatestView.schemaVersion).contains(version) else {
+        let ofView: Int32 = try LatestView.exists(link) ? 1 : 0
+        let newest = PostgresMigrations.newest + ofView
+        guard (ofView...newest).contains(version) else {
             throw unusable(
-                "\(url) has schema \(version), this program knows up to \(LatestView.schemaVersion): "
+                "\(url) has schema \(version), this program knows up to \(newest): "
                     + "start a newer starling, or another store")
         }
-        for step in PostgresMigrations.all.dropFirst(Int(version)) { try link.script(step) }
+        for step in PostgresMigrations.all.dropFirst(Int(version - ofView)) { try link.script(step) }
         for addition in PostgresMigrations.additions where try !hasColumn(addition.column, of: addition.table, link) {
             try link.script(addition.script)
         }
@@ -85,8 +92,8 @@ enum PostgresOpening {
             try link.query(
                 "INSERT INTO flock (id, uuid, schema_version) VALUES (1, $1, $2)",
                 [.uuid(fresh), .int32(PostgresMigrations.newest)])
-        } else if version < PostgresMigrations.newest {
-            try link.query("UPDATE flock SET schema_version = $1", [.int32(PostgresMigrations.newest)])
+        } else if version < newest {
+            try link.query("UPDATE flock SET schema_version = $1", [.int32(newest)])
         }
         return try identity(link, url)
     }

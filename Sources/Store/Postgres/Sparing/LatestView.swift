@@ -4,9 +4,11 @@ import Telemetry
 
 /// Turns the table `latest` into a view, which stays fresh although owners save seldom (docs/develop/decisions/0086).
 ///
-/// Nodes reach the table as `saved_rows`, whatever its name. Release 0.3 cannot, so the view comes with a schema version.
+/// Nodes reach the table as `saved_rows`, whatever its name. Release 0.3 cannot, so the stored schema version is one
+/// above the number of migrations while the view exists.
 enum LatestView {
-    static let schemaVersion = PostgresMigrations.newest + 1
+    /// An SQL condition.
+    static let isMade = "(SELECT to_regclass(format('%I.saved_states', current_schema())) IS NOT NULL)"
 
     static let addition = (
         table: "saved_rows", column: "state",
@@ -17,13 +19,13 @@ enum LatestView {
     )
 
     static func exists(_ link: Link) throws(Failure) -> Bool {
-        try link.query("SELECT max(schema_version) FROM flock").int32(0, 0) == schemaVersion
+        try link.query("SELECT \(isMade)").bool(0, 0)
     }
 
     /// - Returns: false if somebody has built on the table. That would follow the table to its new name, and go stale.
     static func make(_ link: Link) throws(Failure) -> Bool {
         try link.transaction { link throws(Failure) in
-            try link.query("SELECT 1 FROM (SELECT pg_advisory_xact_lock($1)) AS turn", [AdvisoryLock.migrating])
+            try PostgresOpening.awaitTurn(link)
             if try exists(link) { return true }
             guard try !link.query(isUsedByOthers).bool(0, 0) else { return false }
             try link.script(script)
@@ -64,13 +66,13 @@ enum LatestView {
             ORDER BY time DESC LIMIT 1) AS newer ON true;
         \(granting(from: "saved_states", to: "latest"));
         CREATE OR REPLACE PROCEDURE latest_as_table() LANGUAGE plpgsql SET search_path FROM CURRENT AS $back$ BEGIN
-            IF to_regclass('saved_states') IS NULL THEN RETURN; END IF;
+            IF NOT \(isMade) THEN RETURN; END IF;
             \(granting(from: "latest", to: "saved_states"));
             DROP VIEW latest;
             ALTER TABLE saved_states RENAME TO latest;
-            UPDATE flock SET schema_version = \(PostgresMigrations.newest);
+            UPDATE flock SET schema_version = schema_version - 1;
         END $back$;
-        UPDATE flock SET schema_version = \(schemaVersion)
+        UPDATE flock SET schema_version = schema_version + 1
         """
 
     private static func granting(from old: String, to new: String) -> String {

@@ -24,7 +24,7 @@ extension PostgresStore: SparingStore {
             guard !exists else {
                 return log.notice("the table latest is now a view, and nodes save their states seldom")
             }
-            viewPlan.withLock { $0.noteHindered() }
+            viewPlan.withLock { $0.waitAnew() }
             log.notice("nodes would write far less if you had no view, trigger or the like on the table latest")
         } catch {
             log.debug("could not look at the table latest; will retry later", metadata: ["error": "\(error)"])

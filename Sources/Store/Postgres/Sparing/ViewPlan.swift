@@ -18,7 +18,7 @@ struct ViewPlan {
 
     /// - Returns: nil if no look is due; else whether to make the view if it is missing.
     mutating func look(seriesCount: Int, besideOlderNodes: Bool, _ now: Moment) -> Bool? {
-        if besideOlderNodes { (calmSince, isUntouched) = (nil, false) }
+        if besideOlderNodes { waitAnew() }
         let since = calmSince ?? now
         calmSince = since
         guard lookedAt.map({ now.microseconds(since: $0) >= Self.lookEvery }) ?? true else { return nil }
@@ -29,9 +29,9 @@ struct ViewPlan {
 
     /// Whoever has removed the view gets the time for a downgrade.
     mutating func note(exists new: Bool) {
-        if exchange(&exists, with: new), !new { (calmSince, isUntouched) = (nil, false) }
+        if exchange(&exists, with: new), !new { waitAnew() }
     }
 
     /// The next try comes after another calm time.
-    mutating func noteHindered() { (calmSince, isUntouched) = (nil, false) }
+    mutating func waitAnew() { (calmSince, isUntouched) = (nil, false) }
 }
