@@ -126,7 +126,8 @@ package struct DetectorState: Hashable, Sendable {
     @inline(never) private mutating func turnDiary(_ entry: Diary.Entry, length: Seconds) {
         let mayBeLeak = hasAlarm && rules.has(.baseLoad) && alarm.map(mayLeak) == true
         let terms = Diary.Terms(
-            patience: patience, rules: rules, leastRise: counter.isKnown ? resolution.step : nil, mayBeLeak: mayBeLeak)
+            patience: patience, rules: rules, leastRise: counter.isKnown ? resolution.step : nil, mayBeLeak: mayBeLeak,
+            keepsLeak: diary.hasNote && mostlyRests)
         diary.turn(entry, length: length, picture, terms)
     }
 

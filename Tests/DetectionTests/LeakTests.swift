@@ -88,12 +88,14 @@ import Testing
         #expect(told == [true], "\(life.alarms)")
     }
 
-    /// - Returns: A meter whose leak of 4 l/min was told, and that has then stood still from nine in the evening.
-    private static func stopped(for hours: Double, _ flow: @escaping (Double, Double) -> Double) -> SeriesLife {
+    /// - Returns: A meter whose leak was told, and that has then stood still from nine in the evening.
+    private static func stopped(for hours: Double, leak: Double = 4, _ flow: @escaping (Double, Double) -> Double)
+        -> SeriesLife
+    {
         var (life, total) = (SeriesLife(every: 900), 425.0)
         let stop = 34.0 * 24 + 21
         life.live(hours: 37 * 24 + 1) { now, noise in
-            if !(stop..<stop + hours).contains(now) { total += (flow(now, noise) + (now < 30 * 24 ? 0 : 4)) * 0.015 }
+            if !(stop..<stop + hours).contains(now) { total += (flow(now, noise) + (now < 30 * 24 ? 0 : leak)) * 0.015 }
             return (total * 1_000).rounded(.down) / 1_000
         }
         return life
@@ -217,10 +219,37 @@ import Testing
         #expect(alarms.map { $0.end != nil } == [mishap == .repair], "\(life.alarms)")
     }
 
-    /// A house takes nothing at night, so a shut valve looks like a repair.
-    @Test(arguments: [2.0, 12]) func aLeakThatOnlySeemedMendedIsToldAgain(hours: Double) {
+    /// A house takes nothing at night, so its quiet hours alone prove no repair.
+    @Test(arguments: [2.0, 5.5, 12, 20.25], [0.1, 0.3, 0.6]) func aShutValveMendsNoLeak(hours: Double, leak: Double) {
+        let life = Self.stopped(for: hours, leak: leak, Self.house)
+        let alarms = life.alarms.filter { $0.end ?? .infinity > 34 * 24 }
+        #expect(alarms.map(\.end) == [nil] && life.last?.finding != nil, "\(life.alarms)")
+    }
+
+    /// A flow beyond all that the house has shown is an alarm of its value, and that is back while the valve is shut.
+    @Test(arguments: [2.0, 12]) func aBurstThatOnlySeemedMendedIsToldAgain(hours: Double) {
         let life = Self.stopped(for: hours, Self.house)
         #expect(life.alarms.last?.end == nil && life.last?.finding != nil, "\(life.alarms)")
+    }
+
+    /// - Parameter use: A multiple of the usual. With none, the house is empty after the repair.
+    @Test(arguments: [0, 1, 40.0], [3.0, 15, 22]) func aRepairEndsTheLeakOfAHouse(use: Double, hour: Double) throws {
+        var life = SeriesLife(every: 900)
+        life.live(hours: 30 * 24) { max(use, 1) * Self.house($0, $1) }
+        life.live(hours: 4 * 24 + hour) { max(use, 1) * Self.house($0, $1) + (use > 1 ? 4 : 0.3) }
+        #expect(life.alarms.last.map { $0.end == nil } == true, "\(life.alarms)")
+        life.live(hours: 49) { use * Self.house($0, $1) }
+        #expect(life.alarms.filter { $0.start < 35 * 24 }.allSatisfy { $0.end != nil }, "\(life.alarms)")
+    }
+
+    /// The leak is half of what the dairy takes at night, but only 6 % of its whole use.
+    @Test(arguments: 1...8 as ClosedRange<UInt64>, [0.0, 1]) func aSmallLeakBesideMuchUseIsTold(
+        seed: UInt64, leak: Double
+    ) {
+        var life = SeriesLife(every: 900, seed: seed)
+        life.live(hours: 46 * 24) { Self.dairy($0, $1) + ($0 < 40 * 24 ? 0 : leak) }
+        let told = life.alarms.filter { $0.finding.kind == .baseLoad }.map { $0.start > 40 * 24 }
+        #expect(told == (leak > 0 ? [true] : []), "\(life.alarms)")
     }
 
     @Test func aSecondBurstSoonAfterTheFirstRanksAboveTheLeak() throws {

@@ -42,7 +42,7 @@ extension DetectorState {
 
     /// A note that came during an alarm tells of the same fault. But a stay ends at the mean, which a leak may be near.
     private mutating func endLeak(with alarm: OpenAlarm) {
-        guard let note = diary.note, note.isLeak,
+        guard let note = diary.note, note.isLeak, note.mayBeMended,
             (Double(note.age) + 1) * .hour < picture.time.seconds(since: alarm.start),
             alarm.cause != .stay || note.isBack(at: picture.value)
         else { return }
@@ -83,10 +83,10 @@ extension DetectorState {
     }
 
     /// Whether a leak would explain an alarm. Elsewhere than in a use that mostly rests, its note would only outlast the fault.
-    func mayLeak(in alarm: OpenAlarm) -> Bool {
-        let low = picture.usual.low
-        return alarm.mayBeLeak && alarm.cause != .drift && !picture.wanders && low >= 0
-            && low < Self.standbyPart * picture.mean
+    func mayLeak(in alarm: OpenAlarm) -> Bool { alarm.mayBeLeak && alarm.cause != .drift && mostlyRests }
+
+    var mostlyRests: Bool {
+        !picture.wanders && picture.usual.low >= 0 && picture.usual.low < Self.standbyPart * picture.mean
     }
 
     /// Whether a series has begun to work. Its range so far was that of a machine at rest.

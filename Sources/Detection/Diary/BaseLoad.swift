@@ -16,6 +16,8 @@ struct BaseLoad: Hashable, Sendable {
     private static let quietHours = 3
     /// Three days must be off, each by this part of the mean.
     private static let meanPart = 0.09
+    /// Less is enough if it is this part of the base load itself, and so many of its deviations.
+    private static let small = (meanPart: 0.03, basePart: 0.3, deviations: 4.0)
     /// A flow that only a counter's pauses show must grow by this part, and by one rise in so many hours.
     private static let pause = (part: 0.5, hours: 36.0)
     /// A series that is signed, or wanders, must also be off by this multiple of its day's swing.
@@ -70,19 +72,28 @@ struct BaseLoad: Hashable, Sendable {
         if hasAdopted, days.usual(least: Self.daysMin.sure) == nil {
             (test.floor, test.deviations) = (2 * test.floor, 2 * test.deviations)
         }
+        let plain = test
+        if isSettled { test.floor = min(plain.floor, max(smallest(above: usual), swing, finest)) }
         let step = value - ([days[1], days[2]].compactMap(\.self).min() ?? usual.median)
-        if value - usual.median > Self.plainTimes * test.line(usual), days[7] != nil { test.days -= 1 }
+        if value - usual.median > Self.plainTimes * plain.line(usual), days[7] != nil { test.days -= 1 }
         let mayRise = days.run > 0 || usual.isWeekly || step > Self.stepPart * test.line(usual)
-        guard let ratio = days.judge(usual, by: mayRise ? test : nil) else { return nil }
+        guard let lines = days.judge(usual, by: mayRise ? test : nil) else { return nil }
+        let ratio = lines * test.line(usual) / plain.line(usual)
         let certainty =
             DiaryNote.graveFrom * (value - usual.offset - usual.median) / (Self.graveDeviations * usual.deviation)
         // Pauses measure a flow so roughly that its deviation hides how plain a step is.
         let isRough = day.leastRise.map { finest < 2 * $0 } == true
-        let size = isRough ? DiaryNote.graveFrom * (value - usual.offset - usual.median) / (2 * test.floor) : 0
+        let size = isRough ? DiaryNote.graveFrom * (value - usual.offset - usual.median) / (2 * plain.floor) : 0
         let level = usual.isWeekly ? value - usual.offset : (0..<days.run).compactMap { days[$0] }.median
         return DiaryNote(
             .baseLoad, level, before: usual.median, ratio: max(ratio, certainty, size), since: day.first(of: days.run),
             hour: day.flows.likely.firstIndex(of: day.flows.likely.min() ?? 0) ?? 0)
+    }
+
+    private func smallest(above usual: UsualFigure) -> Double {
+        max(
+            Self.small.meanPart * Double(scale), Self.small.basePart * usual.median,
+            Self.small.deviations * usual.deviation)
     }
 
     private mutating func judgeCreep(_ day: DiaryDay, hasCourse: Bool) -> DiaryNote? {
@@ -110,6 +121,7 @@ struct BaseLoad: Hashable, Sendable {
     /// Whether a day was as quiet as before: in the note's own hours, or for longer than a plumber shuts a valve.
     /// - Parameter wasAlarmed: A few quiet hours may then be those of a meter that hung.
     func isBack(from note: DiaryNote, on day: DiaryDay, wasAlarmed: Bool) -> Bool {
+        guard note.mayBeMended else { return false }
         let offset = days.usual(least: 1)?.offset ?? 0
         let flows = day.flows.most
         let quiet = flows.indices.filter { hour in
@@ -125,7 +137,7 @@ struct BaseLoad: Hashable, Sendable {
     /// Whether two of the note's hours in a row are as quiet as before. A base load that follows the week is judged by whole days.
     /// - Parameter leastRise: A counter may have been about to rise by this much.
     func isMended(_ note: DiaryNote, by means: [Double], untilHour hour: Int, leastRise: Double?) -> Bool {
-        note.isAbout(hour: hour, within: Self.quietHours)
+        note.isAbout(hour: hour, within: Self.quietHours) && note.mayBeMended
             && means.map { $0 + (leastRise ?? 0) }.allSatisfy { note.isBack(at: $0) && !note.isStop($0) }
             && days.usual(least: 1)?.isWeekly != true
     }

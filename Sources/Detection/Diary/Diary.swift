@@ -32,6 +32,8 @@ struct Diary: Hashable, Sendable {
         let leastRise: Double?
         /// The rules have an alarm that a leak would explain.
         let mayBeLeak: Bool
+        /// The note of a leak outlasts the alarms of the rules.
+        let keepsLeak: Bool
     }
 
     /// A value that the series has held up to its newest reading.

@@ -41,6 +41,7 @@ package struct DiaryNote: Hashable, Sendable {
     private(set) var hour: UInt8 = 0
     /// Only a return or a person ends it, because it was reopened.
     var isKept = false
+    private var proof = RepairProof.leaking
 
     /// Below this multiple of its line a note is slight. It is then learned as soon as an alarm inside the range is.
     static let graveFrom = 3.0
@@ -48,6 +49,8 @@ package struct DiaryNote: Hashable, Sendable {
     /// A figure is back when this part of its distance is left.
     private static let leftPart = 0.6
     private static let stoppedPart = 0.1
+    /// A base load is slight, and an hour without use, up to these parts of a leak.
+    private static let (slightPart, tricklePart) = (0.25, 0.01)
     /// A figure is still growing if it is this many times as far off as when it was told.
     private static let growingTimes = 1.2
     /// Later days would overflow a time.
@@ -87,6 +90,19 @@ package struct DiaryNote: Hashable, Sendable {
     /// Whether an hour has far less than the usual base load. That shows no repair, but that the meter or the supply has stopped.
     func isStop(_ flow: Double) -> Bool { subject == .baseLoad && abs(flow) < Self.stoppedPart * Double(before) }
 
+    private var distance: Double { abs(Double(value) - Double(before)) }
+
+    /// Whether quiet hours may end it. Where the usual base load is slight, they may be those of a shut valve.
+    var mayBeMended: Bool {
+        subject != .baseLoad || abs(Double(before)) > Self.slightPart * distance || proof == .complete
+    }
+
+    mutating func take(hour flow: Double) {
+        proof.take(isQuiet: isBack(at: flow), hasFlow: abs(flow) > Self.tricklePart * distance)
+    }
+
+    mutating func take(day flows: [Double]) { proof.closeDay(quietCount: flows.count(where: isBack), of: flows.count) }
+
     /// How far a figure is off, as a multiple of the distance that was told.
     private func times(of figure: Double) -> Double { (figure - Double(before)) / (Double(value) - Double(before)) }
 
@@ -124,7 +140,8 @@ package struct DiaryNote: Hashable, Sendable {
         coder.code(&firstDay)
         coder.code(&hour)
         coder.code(&age)
-        coder.code(&isKept)
+        let flags = coder.code(flags: isKept, proof.flags.0, proof.flags.1, false)
+        (isKept, proof.flags) = (flags.0, (flags.1, flags.2))
         (subject, hour, ratio) = (Subject(rawValue: raw) ?? .baseLoad, hour % 24, max(ratio, 1))
     }
 }

@@ -47,6 +47,7 @@ struct DiaryPages: Hashable, Sendable {
         today[hour] = summary?.mean
         if tally.isAlarmed { alarmedHours = min(alarmedHours, 24) + 1 }
         level.take(summary, isAlarmed: tally.isAlarmed, picture)
+        if let summary { last.take(hour: summary.mean) }
         if fate == .standing {
             let figure = last.subject == .baseLoad && base.isSettled ? base.figure : nil
             if last.grow(byHours: hours, patience: terms.patience, isWeather: picture.wanders, figure: figure) {
@@ -91,12 +92,13 @@ struct DiaryPages: Hashable, Sendable {
             cycles: counted, isOrdinary: !isHoliday && alarmedHours <= Self.alarmedMax, width: picture.width,
             quantum: picture.quantum, leastRise: terms.leastRise, wanders: picture.wanders)
         day = UInt32(clamping: number)
+        last.take(day: hours)
         let notes =
             course.take(ended, after: passed, isNoted: note?.subject.rule == .timetable)
             + cycles.take(ended, after: passed) + base.take(ended, after: passed, hasCourse: course.timetable.isKept)
         if terms.mayBeLeak, note == nil, let leak = notes.lazy.compactMap(\.self).first(where: \.isLeak) {
             open(leak)
-        } else if alarmedHours >= Self.alarmedAllDay, !terms.mayBeLeak || note?.isLeak != true {
+        } else if alarmedHours >= Self.alarmedAllDay, !terms.keepsLeak || note?.isLeak != true {
             // The alarm of the rules speaks for the series. A figure that is still off after it gives a new note.
             if fate == .standing, !last.isKept { fate = .learned }
         } else if let note {
