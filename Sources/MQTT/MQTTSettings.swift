@@ -6,13 +6,21 @@ package struct MQTTSettings: Sendable {
     let address: BrokerAddress
     let rules: TopicRules
     let readers: Int
+    private let division: TopicDivision?
     let publishesAlarms: Bool
 
-    package init(_ entry: BrokerEntry, readers: Int = 1, publishesAlarms: Bool) throws(MQTTSettingsError) {
+    package init(_ entry: BrokerEntry, readers: Int = 1, dividesTopics: Bool = false, publishesAlarms: Bool)
+        throws(MQTTSettingsError)
+    {
         self.entry = entry
         address = try BrokerAddress(entry.address)
         rules = try TopicRules(entry.topics)
         self.readers = readers
+        division = dividesTopics && readers > 1 ? try TopicDivision(rules.entries, readers: readers) : nil
         self.publishesAlarms = publishesAlarms && rules.hasDiscovery
+    }
+
+    func share(of reader: Int, group: String) -> ReaderShare {
+        division.map { .topics($0, reader: reader) } ?? (readers > 1 ? .some(group: group) : .all)
     }
 }

@@ -150,7 +150,7 @@ struct PresetTests {
     @Test func coveredFiltersAreLeftOutAndDiscoveryIsNotShared() throws {
         let rules = try TopicRules(["a/{device}/x", "a/{device}/#", "homeassistant"])
         #expect(
-            rules.subscriptions(discovered: ["a/1/y", "b"], group: "g").map(\.text) == [
+            rules.subscriptions(discovered: ["a/1/y", "b"], share: .some(group: "g")).map(\.text) == [
                 "homeassistant/+/+/config", "homeassistant/+/+/+/config", "homeassistant/status", "$share/g/a/+/#",
                 "$share/g/b",
             ])

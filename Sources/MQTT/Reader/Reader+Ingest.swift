@@ -30,8 +30,8 @@ extension Reader {
             tally.note(message, meaning, at: receivedAt)
             if meaning.isBirth { problems.publishAllAgain() }
             writer.write(meaning.values) { sample, series in
-                // With several readers, none hears all messages of a device.
-                let isAlone = settings.readers == 1
+                // With shared subscriptions, no reader hears all messages of a device.
+                let isAlone = share.hasWholeTopics
                 if isAlone { presence.expect(sensorsOf: series.device, in: interpreter.discovery, now) }
                 presence.hear(series, expiry: isAlone ? sample.labels.expiry : nil, receivedAt: receivedAt, now)
                 sleepers.hear(series.device, now)

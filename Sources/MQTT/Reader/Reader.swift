@@ -19,6 +19,7 @@ actor Reader {
     let number: Int
     let flock: String
     let clientID: String
+    let share: ReaderShare
     let clock = SystemClock()
     var logger: Logger
 
@@ -55,6 +56,7 @@ actor Reader {
         self.number = number
         self.flock = flock
         clientID = "starling\(flock)\(number)"
+        share = settings.share(of: number, group: "starling\(flock)")
         logger = host.logger
         logger[metadataKey: "broker"] = "\(address)"
         logger[metadataKey: "client_id"] = "\(clientID)"
@@ -144,11 +146,10 @@ actor Reader {
     }
 
     func subscribe() {
-        let group = settings.readers > 1 ? "starling\(flock)" : nil
         handle(
             .want(
                 interpreter.rules.subscriptions(
-                    discovered: interpreter.discovery.topics, ofStates: interpreter.discovery.stateTopics, group: group)
+                    discovered: interpreter.discovery.topics, ofStates: interpreter.discovery.stateTopics, share: share)
             ))
     }
 

@@ -24,6 +24,8 @@ struct TopicRules: Sendable {
     private var readings: [(pattern: TopicPattern, preset: Preset?)] = []
     private let availability: [TopicPattern]
     private let later: [(pattern: TopicPattern, preset: Preset)]
+    /// The filters of each pattern and preset.
+    private(set) var entries: [(name: String, filters: [TopicFilter])] = []
     let hasDiscovery: Bool
     let mayAskForRebirth: Bool
     /// Only one reader may have it, because an edge node's messages make sense only together.
@@ -31,10 +33,16 @@ struct TopicRules: Sendable {
 
     init(_ entries: [String]) throws(MQTTSettingsError) {
         for entry in entries where entry != "presets" && entry != Self.rebirthEntry && Preset(rawValue: entry) == nil {
-            readings.append((try TopicPattern(checking: entry), nil))
+            let pattern = try TopicPattern(checking: entry)
+            readings.append((pattern, nil))
+            self.entries.append((entry, [pattern.filter]))
         }
         let presets = Preset.allCases.filter { entries.contains("presets") || entries.contains($0.rawValue) }
-        for preset in presets { readings += preset.patterns.map { (TopicPattern($0), preset) } }
+        for preset in presets {
+            readings += preset.patterns.map { (TopicPattern($0), preset) }
+            let patterns = preset.patterns + preset.laterPatterns + [preset.availability].compactMap(\.self)
+            self.entries.append((preset.rawValue, patterns.map { TopicPattern($0).filter }))
+        }
         availability = presets.compactMap(\.availability).map(TopicPattern.init(_:))
         later = presets.flatMap { preset in preset.laterPatterns.map { (TopicPattern($0), preset) } }
         hasDiscovery = presets.contains(.homeassistant)
@@ -76,8 +84,8 @@ struct TopicRules: Sendable {
     /// - Parameters:
     ///   - discovered: the topics that discovery names.
     ///   - ofStates: those of them that carry readings. A retained one may have changed while no reader was connected.
-    ///   - group: the group of shared subscriptions. Every reader needs discovery, so that is never shared.
-    func subscriptions(discovered: [String], ofStates: Set<String> = [], group: String?) -> [Subscription] {
+    ///   - share: Every reader needs discovery, so that is never shared.
+    func subscriptions(discovered: [String], ofStates: Set<String> = [], share: ReaderShare) -> [Subscription] {
         var filters: [TopicFilter] = []
         for filter in readings.map(\.pattern.filter) + availability.map(\.filter) + later.map(\.pattern.filter)
         where !filters.contains(where: { $0.covers(filter) }) {
@@ -88,8 +96,8 @@ struct TopicRules: Sendable {
         let retained = ofStates.union((readings.map(\.pattern) + later.map(\.pattern)).map(\.filter.text))
         return (hasDiscovery ? discovery + [Subscription(Self.birthFilter.text)] : [])
             + (hasSparkplug ? [Subscription(Sparkplug.namespace + "/#")] : [])
-            + (filters + more.filter { $0 != Self.birthFilter }).map {
-                Subscription($0.text, wantsRetained: retained.contains($0.text), group: group)
+            + (filters + more.filter { $0 != Self.birthFilter }).compactMap {
+                share.subscription(to: $0, wantsRetained: retained.contains($0.text))
             }
     }
 }

@@ -27,6 +27,16 @@ package struct TopicFilter: Hashable, Sendable {
     }
 
     package func covers(_ other: TopicFilter) -> Bool { covers(other.levels) }
+
+    /// Whether some topic may match both filters.
+    package func overlaps(_ other: TopicFilter) -> Bool {
+        for (own, theirs) in zip(levels, other.levels) {
+            if own == "#" || theirs == "#" { return true }
+            guard own == "+" || theirs == "+" || own == theirs else { return false }
+        }
+        let (fewer, more) = levels.count < other.levels.count ? (levels, other.levels) : (other.levels, levels)
+        return fewer.count == more.count || more[fewer.count] == "#"
+    }
 }
 
 /// A filter that the session subscribes to with QoS 1.

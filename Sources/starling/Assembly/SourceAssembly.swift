@@ -31,7 +31,7 @@ struct SourceAssembly {
         do {
             return try MQTTSettings(
                 BrokerEntry(address: address.revealed, topics: settings.mqttTopics), readers: settings.mqttReaders,
-                publishesAlarms: settings.publishesMQTTAlarms)
+                dividesTopics: settings.dividesMQTTTopics, publishesAlarms: settings.publishesMQTTAlarms)
         } catch {
             throw SettingsError(error.description)
         }

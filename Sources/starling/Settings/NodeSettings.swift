@@ -63,6 +63,7 @@ package struct NodeSettings: Hashable, Sendable {
     package var mqtt: Secret?
     package var mqttTopics = ["presets"]
     package var mqttReaders = 1
+    package var dividesMQTTTopics = false
     package var publishesMQTTAlarms = true
     /// The file of the register map.
     package var modbusPath: String?

@@ -114,7 +114,10 @@ package struct SettingTable: Sendable {
             """)
     package let mqttReaders = Setting(
         "mqtt-readers", \.mqttReaders, .readerCount,
-        help: "Number of sessions with the broker, 1 to 10. More than one needs shared subscriptions.")
+        help: "Number of sessions with the broker, 1 to 10. They share the messages, unless `--mqtt-divide` is on.")
+    package let mqttDivide = Setting(
+        "mqtt-divide", \.dividesMQTTTopics, .onOrOff,
+        help: "Give each session its own entries of `--mqtt-topics`, which keeps a device's order: `on` or `off`.")
     package let mqttAlarms = Setting(
         "mqtt-alarms", \.publishesMQTTAlarms, .onOrOff,
         help: "Publish a problem sensor for each device to Home Assistant, if its preset is in use: `on` or `off`.")

@@ -15,7 +15,7 @@ enum SettingsCheck {
         }
         if settings.mqtt == nil {
             let table = Setting.table
-            for setting in [table.mqttTopics, table.mqttReaders] where given[setting] != nil {
+            for setting in [table.mqttTopics, table.mqttReaders, table.mqttDivide] where given[setting] != nil {
                 throw SettingsError("\(setting.flag) needs --mqtt")
             }
         }

@@ -14,6 +14,7 @@ import Testing
         "--api-keys": "read:first,ingest:second", "--cors": "https://example.org", "--auth-proxy": "10.0.0.5,::1",
         "--auth-header": "Remote-User", "--webhook-places": "Yard,Hall 1",
         "--mqtt": "mqtt://user:secret@broker", "--mqtt-topics": "plant/{device}", "--mqtt-readers": "2",
+        "--mqtt-divide": "on",
         "--language": "de", "--mqtt-alarms": "off", "--webhook-rules": "night: only high", "--smtp": "smtp://mail",
         "url": "https://plant", "--copies": "2",
     ]

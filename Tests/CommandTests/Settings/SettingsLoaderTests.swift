@@ -49,7 +49,8 @@ import starling
                 "--ignored-tags application_name,device_name,domain,dr,f_port,"
                     + "frequency,fstype,mode,source,SSID,topic,unit",
                 "--named-tags blower,burner,compressor,damper,fan,heater,motor,pump,valve",
-                "--mqtt none", "--mqtt-topics presets", "--mqtt-readers 1", "--mqtt-alarms on", "--modbus none",
+                "--mqtt none", "--mqtt-topics presets", "--mqtt-readers 1", "--mqtt-divide off", "--mqtt-alarms on",
+                "--modbus none",
                 "--time-zone \(NamedTimeZone.ofMachine.name)", "--language en", "--accept-after 7d",
                 "--webhook none",
                 "--webhook-secret none", "--webhook-types *", "--webhook-devices *", "--webhook-places none",

@@ -144,4 +144,19 @@ struct MQTTSenderTests {
         #expect(try node.rows(afterStoring: 2_000) == 2_000)
         try node.reader { $0.counts["readings"] == 1_000 }
     }
+
+    @Test func twoReadersDivideTheTopics() throws {
+        let broker = try Broker()
+        let node = try node(
+            broker, "--mqtt-readers", "2", "--mqtt-divide", "on", "--mqtt-topics", "north/{device}/{type},south/{device}/{type}")
+        try node.wait(for: "two readers") { try node.brokerView().readers.count { $0.isSubscribed } == 2 }
+        try broker.publish((0..<1_500).map(String.init), to: "south/counter/n")
+        try broker.publish((0..<500).map(String.init), to: "north/other/m")
+        try node.wait(for: "each reader's own readings") {
+            try node.brokerView().readers.map { $0.counts["readings"] } == [500, 1_500]
+        }
+        #expect(try node.rows(afterStoring: 1_500) == 1_500)
+        let stored = try Database(node.place.database).readings().filter { $0.metric == "n" }.map(\.stored)
+        #expect(stored.sorted { $0.time < $1.time }.map(\.value) == (0..<1_500).map(Double.init))
+    }
 }
