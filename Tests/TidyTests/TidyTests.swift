@@ -93,7 +93,7 @@ import Testing
             "IngestCore": 1_396,
             "MembershipCore": 820,
             "Scoring": 954,
-            "SeriesState": 868,
+            "SeriesState": 863,
             "SlotCore": 900,
             "World": 1_512,
         ])

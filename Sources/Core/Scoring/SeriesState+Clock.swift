@@ -55,7 +55,7 @@ extension SeriesState {
 
     /// Notes what the owner's clock shows of a step while no reading comes.
     mutating func watchClock(at wall: Instant, _ now: Moment) {
-        noteLeap(to: wall, now)
+        ClockLead.look(at: wall, for: &self, now)
         if vigil?.missedBehind?.microseconds(since: wall) ?? 0 > ReadingAge.lateMin {
             keepVigil { $0.missedBehind = nil }
         }
@@ -107,25 +107,7 @@ extension SeriesState {
     func hasClockJumped(before reading: Arrival, _ now: Moment) -> Bool {
         guard !rhythm.isKnown || !isResumed, time != nil, let wall = reading.arrivedAt else { return false }
         return wall.microseconds(since: reading.receivedAt).magnitude <= Self.freshFor
-            && leap(to: reading.receivedAt, now) != nil
-    }
-
-    /// By how much more the wall clock has advanced since the last reading than time has passed.
-    private func leap(to wall: Instant, _ now: Moment) -> Int64? {
-        let leap = wall.microseconds(since: lastHeard.advanced(byMicroseconds: now.microseconds(since: heardAt)))
-        return leap > ReadingBatch.historyAge ? leap : nil
-    }
-
-    private mutating func noteLeap(to wall: Instant, _ now: Moment) {
-        guard time != nil, !isAwaited, !isResumed, let leap = leap(to: wall, now) else { return }
-        keepVigil { $0.clockLead = leap }
-    }
-
-    /// Keeps the lead of the owner's clock for as long as the device's readings lag by it.
-    mutating func followLead(over reading: Arrival, _ now: Moment) {
-        noteLeap(to: reading.receivedAt, now)
-        guard hasVigil, reading.lag < (vigil?.clockLead ?? 0) - ReadingAge.lateMin else { return }
-        keepVigil { $0.clockLead = 0 }
+            && ClockLead.leap(after: self, to: reading.receivedAt, now) != nil
     }
 
     /// A node that replays its log sends old readings too, but far faster than they were received.

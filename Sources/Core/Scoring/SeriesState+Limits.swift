@@ -80,7 +80,7 @@ extension SeriesState {
         let known = index.limits(of: series)
         if !known.isEmpty {
             followTrend(reading, known)
-            followLead(over: reading, now)
+            ClockLead.follow(reading, in: &self, now)
             if !reading.isHistory { suspectGap(before: reading) }
         }
         guard !known.isEmpty || limits.isBeyond else { return nil }
@@ -97,7 +97,7 @@ extension SeriesState {
             watched.faults.append(fault)
         }
         guard let due = limits.nextDue(known) else { return broken }
-        let heldFor = age(of: reading)
+        let heldFor = ClockLead.age(of: reading, after: self)
         if heldFor > 0 { keepVigil { $0.heldFor = heldFor } }
         watched.due = now.advanced(byMicroseconds: Vigil.wait(due.microseconds(since: reading.time), heldFor: heldFor))
         return broken
@@ -122,15 +122,6 @@ extension SeriesState {
     func record(of reading: Reading, _ broken: LimitWatch.Broken) -> AnomalyEpisode {
         let verdict = verdict(on: reading.value, at: reading.time, breaking: broken.limit, isLate: false)
         return AnomalyEpisode(broken, in: reading.series, reading.value, at: reading.time, verdict)
-    }
-
-    /// How long ago the reading was taken. A device that always lags by as much has a slow clock.
-    private func age(of reading: Arrival) -> Int64 {
-        guard let time else { return max(0, reading.lag) }
-        let step = reading.time.microseconds(since: time)
-        let pause = reading.receivedAt.microseconds(since: lastHeard)
-        let lag = reading.lag - (vigil?.clockLead ?? 0)
-        return max(0, step / 2 > pause ? lag : min(lag, max(0, pause) - step))
     }
 
     /// Checks a reading that is older than the newest. History counts only if it fills a recent gap of a live series.

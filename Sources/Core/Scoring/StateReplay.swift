@@ -50,7 +50,7 @@ package enum StateReplay {
     /// Whether the state keeps more than the hour after an import, which no row holds.
     @inline(__always) static func needsVigil(_ state: borrowing SeriesState) -> Bool {
         guard state.hasVigil, var vigil = state.vigil else { return false }
-        (vigil.afterImport, vigil.clockLead) = (nil, 0)
+        (vigil.afterImport, vigil.clockLead) = (nil, ClockLead())
         return vigil != Vigil()
     }
 

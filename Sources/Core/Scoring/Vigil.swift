@@ -35,8 +35,7 @@ struct Vigil: Hashable, Sendable {
     var hasStepped = false
     /// The owner's clock at the arrival of the newest reading, while there is a `timeBeforeStep`.
     private var arrivedAt: Instant?
-    /// By how many microseconds the owner's clock has leapt ahead of the device's. Readings only seem to lag by that.
-    var clockLead: Int64 = 0
+    var clockLead = ClockLead()
     /// The last timestamp of a device's fast clock, until the corrected clock has passed it.
     private(set) var fastThrough: Instant?
 

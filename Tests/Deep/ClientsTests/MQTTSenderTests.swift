@@ -148,7 +148,8 @@ struct MQTTSenderTests {
     @Test func twoReadersDivideTheTopics() throws {
         let broker = try Broker()
         let node = try node(
-            broker, "--mqtt-readers", "2", "--mqtt-divide", "on", "--mqtt-topics", "north/{device}/{type},south/{device}/{type}")
+            broker, "--mqtt-readers", "2", "--mqtt-divide", "on", "--mqtt-topics",
+            "north/{device}/{type},south/{device}/{type}")
         try node.wait(for: "two readers") { try node.brokerView().readers.count { $0.isSubscribed } == 2 }
         try broker.publish((0..<1_500).map(String.init), to: "south/counter/n")
         try broker.publish((0..<500).map(String.init), to: "north/other/m")
