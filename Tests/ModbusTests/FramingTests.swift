@@ -22,6 +22,14 @@ struct FramingTests {
         #expect(contents(cut + next).isEmpty && contents(cut, next).isEmpty)
     }
 
+    @Test func aReservedUnitIdAnswersOnlyIfItWasAsked() {
+        for asked in [250, 1] {
+            var framing = Framing(isRTU: true, transaction: 0)
+            _ = framing.bytes(of: Request(unit: asked, table: .holding, span: 0..<1))
+            #expect(framing.frames(adding: sealed([250, 3, 2, 0, 7])).map(\.unit) == (asked == 250 ? [250] : []))
+        }
+    }
+
     @Test func aStrayByteDoesNotSwallowARefusal() {
         let bytes: [UInt8] = [128] + sealed([1, 131, 2])
         #expect(contents(isRTU: true, bytes) == [.exception(2)])

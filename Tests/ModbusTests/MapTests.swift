@@ -47,6 +47,17 @@ struct MapTests {
         #expect(try meaning(#""bit":1"#, of: 0xFFFD) == .number(0, unit: nil))
     }
 
+    @Test func aFieldOfBitsIsANumberOfItsOwn() throws {
+        #expect(try meaning(#""bit":"8..15","scale":0.5"#, of: 0xFE12) == .number(127, unit: nil))
+        #expect(try meaning(#""bit":"7-0","format":"i16""#, of: 0x12FE) == .number(-2, unit: nil))
+        #expect(try meaning(#""bit":"14..17","format":"u32","states":"5=on""#, of: 0xFFF1, 0x7FFF) == .word("on"))
+        #expect(try meaning(#""bit":"0..7","no_value":255"#, of: 0x12FF) == .blank)
+        #expect(try meaning(#""bit":0,"no_value":1"#, of: 3) == .number(1, unit: nil))
+        for bits in ["8..16", "-1", "1..2..3", "4.."] {
+            #expect(throws: MapError.self) { try meaning(#""bit":"\#(bits)""#, of: 0) }
+        }
+    }
+
     @Test func noValueIsNoNumber() throws {
         #expect(try meaning(#""format":"f32","no_value":"1; −999,9""#, of: 0xC479, 0xF99A) == .blank)
         #expect(

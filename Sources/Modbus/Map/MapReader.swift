@@ -107,7 +107,7 @@ enum MapReader {
         }
         (value.scale, value.offset) = (try object.number("scale") ?? 1, try object.number("offset") ?? 0)
         guard value.scale != 0 else { throw object.wrong("scale", "must not be 0") }
-        value.bit = try object.integer("bit", in: 0...(value.register.table.holdsBits ? 0 : value.format.bitsCount - 1))
+        value.field = try field(object, upTo: value.register.table.holdsBits ? 0 : value.format.bitsCount - 1)
         value.unit = try label("unit", .unit(value.metric), object)
         for text in entries(object["no_value"], separators: ";|\n") {
             guard let bits = value.format.bits(of: text) else {
@@ -119,10 +119,21 @@ enum MapReader {
             value.blanks.insert(bits)
         }
         value.states = try states(object, value.format)
-        if value.format.isFloat, value.bit != nil || !value.states.isEmpty {
+        if value.format.isFloat, value.field != nil || !value.states.isEmpty {
             throw object.wrong("format", "must be one of whole numbers, to have a bit or states")
         }
         return value
+    }
+
+    private static func field(_ object: MapObject, upTo last: Int) throws(MapError) -> ClosedRange<Int>? {
+        try object.optional("bit", "must be a bit from 0 to \(last), or several like 4..7") { text in
+            let ends = text.split(separator: /\ *(?:\.\.|[-–:])\ */, omittingEmptySubsequences: false)
+                .map { MapObject.integer(String($0)) ?? -1 }
+            guard ends.count <= 2, let low = ends.min(), let high = ends.max(), low >= 0, high <= last else {
+                return nil
+            }
+            return low...high
+        }
     }
 
     /// The entries of a list, an object, or a text such as `0=off; 1=on`.
@@ -151,8 +162,10 @@ enum MapReader {
 }
 
 extension LinkAddress {
-    /// On a serial line, 0 is the broadcast, which nobody answers. The ids from 248 on are reserved.
-    package func reaches(_ unit: Int) -> Bool { (1...247).contains(unit) || !isRTU && (unit == 0 || unit == 255) }
+    /// On a serial line, 0 is the broadcast, which nobody answers. The ids from 248 on are reserved, but some makers use them.
+    package func reaches(_ unit: Int) -> Bool { (firstUnit...255).contains(unit) }
 
-    package var unitRule: String { isRTU ? "must be from 1 to 247" : "must be from 0 to 247, or 255" }
+    package var unitRule: String { "must be a whole number from \(firstUnit) to 255" }
+
+    private var firstUnit: Int { isRTU ? 1 : 0 }
 }

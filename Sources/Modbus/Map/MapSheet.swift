@@ -35,15 +35,36 @@ struct MapSheet {
                 #"the map must be JSON like {"links":[…]}, or a sheet with the columns address, device_id, type and register"#
             )
         }
+        let rows = try rows(of: body, under: header)
+        let spelling = SheetSpelling(of: rows.map(\.cells), hasSemicolons: table.separator == UInt8(ascii: ";"))
+        var sheet = MapSheet()
+        for (cells, line) in rows { try sheet.add(spelling.rewritten(cells, line: line), line: line) }
+        guard !sheet.links.isEmpty else {
+            throw MapError("the sheet has no rows below its header: add one for each value")
+        }
+        return sheet.links.map { link in
+            let devices = link.parts.map { sheet.units[$0] }.map {
+                JSONTree($0.cells).setting("metrics", to: .array($0.values))
+            }
+            return JSONTree(link.cells).setting("devices", to: .array(devices))
+        }
+    }
+
+    /// The cells that count, by their headings.
+    private static func rows(of body: ArraySlice<Table.Row>, under header: Table.Row) throws(MapError) -> [(
+        cells: [String: String], line: Int
+    )] {
         let (keys, known) = (header.cells.map(key), MapReader.linkKeys + MapReader.unitKeys + MapReader.valueKeys)
         var seen: Set<String> = []
-        for key in keys where !remarks.contains(key) && !(known.contains(key) && seen.insert(key).inserted) {
+        for key in keys
+        where !(remarks + SheetSpelling.accessKeys).contains(key) && !(known.contains(key) && seen.insert(key).inserted)
+        {
             let all = known.joined(separator: ", ")
             throw MapError(
                 "line \(header.line): the column '\(key.prefix(40))' is not known, or there twice: use \(all) and comment"
             )
         }
-        var sheet = MapSheet()
+        var rows: [(cells: [String: String], line: Int)] = []
         for row in body where row.cells != header.cells {
             let texts = row.cells.map { CSVWriter.unguarded($0.trimmingCharacters(in: .whitespacesAndNewlines)) }
             guard texts.dropFirst(keys.count).allSatisfy(\.isEmpty) else {
@@ -58,17 +79,9 @@ struct MapSheet {
             }
             let cells = Dictionary(zip(keys, texts).filter { !$1.isEmpty && !remarks.contains($0) }) { first, _ in first
             }
-            if !cells.isEmpty { try sheet.add(cells, line: row.line) }
+            if !cells.isEmpty { rows.append((cells, row.line)) }
         }
-        guard !sheet.links.isEmpty else {
-            throw MapError("the sheet has no rows below its header: add one for each value")
-        }
-        return sheet.links.map { link in
-            let devices = link.parts.map { sheet.units[$0] }.map {
-                JSONTree($0.cells).setting("metrics", to: .array($0.values))
-            }
-            return JSONTree(link.cells).setting("devices", to: .array(devices))
-        }
+        return rows
     }
 
     private static func key(_ heading: String) -> String {

@@ -46,8 +46,8 @@ struct MappedValue: Hashable, Sendable {
     var order = ByteOrder.abcd
     var scale = 1.0
     var offset = 0.0
-    /// Counted from the least significant.
-    var bit: Int?
+    /// The bits that hold it, counted from the least significant.
+    var field: ClosedRange<Int>?
     var unit: String?
     var states: [UInt64: String] = [:]
     /// The bits with which the device says that it has no value.
@@ -57,8 +57,8 @@ struct MappedValue: Hashable, Sendable {
 
     func meaning(of words: [UInt16]) -> ValueText {
         let all = order.bits(of: words)
-        guard !blanks.contains(all) else { return .blank }
-        let bits = bit.map { all >> $0 & 1 } ?? all
+        let bits = field.map { format.bits(in: $0, of: all) } ?? all
+        guard !blanks.contains(all), field?.count == 1 || !blanks.contains(bits) else { return .blank }
         // An unknown code must show too, because it may be the fault that the manual forgot.
         guard states.isEmpty else { return .word(states[bits] ?? "code \(format.text(of: bits))") }
         // 231 / 10 is 23.1, but 231 * 0.1 is 23.100000000000001.
@@ -71,7 +71,7 @@ struct MappedValue: Hashable, Sendable {
 
     /// Whether the bits are a usual code for "no value", which the detectors would not know in the reading `value`.
     func hidesCode(_ bits: UInt64, as value: Double) -> Bool {
-        bit == nil && format.isUsualBlank(bits)
+        field == nil && format.isUsualBlank(bits)
             && (value.magnitude < Self.knownCodeMin || !ErrorCode.all.contains(value))
     }
 

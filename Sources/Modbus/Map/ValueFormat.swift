@@ -31,6 +31,13 @@ package enum ValueFormat: String, CaseIterable, Sendable {
         }
     }
 
+    /// The bits that this format would have for the number in a field. A single bit has no sign.
+    func bits(in field: ClosedRange<Int>, of all: UInt64) -> UInt64 {
+        let (top, spare) = (all << (63 - field.upperBound), 64 - field.count)
+        guard [.i16, .i32, .i64].contains(self), field.count > 1 else { return top >> spare }
+        return UInt64(bitPattern: Int64(bitPattern: top) >> spare) & (UInt64.max >> (64 - bitsCount))
+    }
+
     /// Whether many makers send these bits for "no value": the ends of the format's range, and a row of nines.
     func isUsualBlank(_ bits: UInt64) -> Bool {
         let highest = UInt64.max >> (64 - bitsCount)

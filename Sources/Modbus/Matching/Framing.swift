@@ -79,7 +79,7 @@ struct Framing: Sendable {
             if echo.starts(with: body) { return .incomplete }
         }
         let (function, isException) = (head[1] & 0x7F, head[1] >= 0x80)
-        let isAddressed = isRTU ? (1...247).contains(head[0]) : header[2...3] == [0, 0]
+        let isAddressed = isRTU ? (1...247).contains(head[0]) || askedUnits.contains(head[0]) : header[2...3] == [0, 0]
         guard isAddressed, (1...4).contains(function) else { return .noise }
         let dataCount = isException ? 0 : Int(head[2])
         let count = head.count + dataCount + (isRTU ? 2 : 0)

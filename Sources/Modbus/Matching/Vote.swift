@@ -60,7 +60,7 @@ struct Vote: Sendable {
         if column.allSatisfy({ $0 == column.first }) { return column }
         func number(_ words: [UInt16]) -> Double { value.format.number(of: value.order.bits(of: words)) }
         func measures(_ words: [UInt16]) -> Bool { if case .number = value.meaning(of: words) { true } else { false } }
-        guard value.bit == nil, column.allSatisfy(measures) else { return nil }
+        guard value.field == nil, column.allSatisfy(measures) else { return nil }
         let ranked = column.sorted { number($0) < number($1) }
         let (low, high) = (number(ranked[0]), number(ranked[ranked.count - 1]))
         return high - low <= max(driftMax.steps, driftMax.share * min(abs(low), abs(high))) ? ranked : nil
