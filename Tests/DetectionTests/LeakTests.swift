@@ -226,6 +226,18 @@ import Testing
         #expect(alarms.map(\.end) == [nil] && life.last?.finding != nil, "\(life.alarms)")
     }
 
+    @Test(arguments: [0.1, 0.3]) func aValveThatIsShutDuringAGapMendsNoLeak(leak: Double) {
+        var (life, total) = (SeriesLife(every: 900), 425.0)
+        func meter(_ now: Double, _ noise: Double) -> Double {
+            total += (Self.house(now, noise) + (now < 30 * 24 ? 0 : leak)) * 0.015
+            return (total * 1_000).rounded(.down) / 1_000
+        }
+        life.live(hours: 35 * 24 - 1, meter)
+        (life.seconds, total) = (life.seconds + 5 * 3_600, total + leak * 0.06)
+        life.live(hours: 24, meter)
+        #expect(life.alarms.filter { $0.end ?? .infinity > 34 * 24 }.map(\.end) == [nil], "\(life.alarms)")
+    }
+
     /// A flow beyond all that the house has shown is an alarm of its value, and that is back while the valve is shut.
     @Test(arguments: [2.0, 12]) func aBurstThatOnlySeemedMendedIsToldAgain(hours: Double) {
         let life = Self.stopped(for: hours, Self.house)

@@ -49,8 +49,8 @@ package struct DiaryNote: Hashable, Sendable {
     /// A figure is back when this part of its distance is left.
     private static let leftPart = 0.6
     private static let stoppedPart = 0.1
-    /// A base load is slight, and an hour without use, up to these parts of a leak.
-    private static let (slightPart, tricklePart) = (0.25, 0.01)
+    /// An hour shows the usual base load if it differs by less than this part.
+    private static let usualPart = 0.5
     /// A figure is still growing if it is this many times as far off as when it was told.
     private static let growingTimes = 1.2
     /// Later days would overflow a time.
@@ -90,15 +90,12 @@ package struct DiaryNote: Hashable, Sendable {
     /// Whether an hour has far less than the usual base load. That shows no repair, but that the meter or the supply has stopped.
     func isStop(_ flow: Double) -> Bool { subject == .baseLoad && abs(flow) < Self.stoppedPart * Double(before) }
 
-    private var distance: Double { abs(Double(value) - Double(before)) }
-
-    /// Whether quiet hours may end it. Where the usual base load is slight, they may be those of a shut valve.
-    var mayBeMended: Bool {
-        subject != .baseLoad || abs(Double(before)) > Self.slightPart * distance || proof == .complete
-    }
+    /// Whether quiet hours may end it.
+    var mayBeMended: Bool { subject != .baseLoad || proof == .complete }
 
     mutating func take(hour flow: Double) {
-        proof.take(isQuiet: isBack(at: flow), hasFlow: abs(flow) > Self.tricklePart * distance)
+        proof.take(
+            isQuiet: isBack(at: flow), isUsual: abs(flow - Double(before)) < Self.usualPart * abs(Double(before)))
     }
 
     mutating func take(day flows: [Double]) { proof.closeDay(quietCount: flows.count(where: isBack), of: flows.count) }

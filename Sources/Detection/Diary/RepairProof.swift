@@ -1,16 +1,18 @@
-/// Tells a repair from a shut valve where nothing flows at night. Only a repaired pipe is quiet again after it was used.
+/// Tells a repair from a shut valve. A repaired pipe shows its usual base load, or is quiet again after it was used.
 ///
 /// Raw values are stored.
 enum RepairProof: UInt8 {
     case leaking, quiet, used, complete
 
+    /// A low flow is no use, because a total spreads its rise over a gap in which the valve may have been shut.
     /// - Parameters:
     ///   - isQuiet: Whether an hour's flow was too low for the leak.
-    ///   - hasFlow: Whether there was any.
-    mutating func take(isQuiet: Bool, hasFlow: Bool) {
+    ///   - isUsual: Whether it was near the usual base load, and that is not 0.
+    mutating func take(isQuiet: Bool, isUsual: Bool) {
         switch self {
+        case _ where isQuiet && isUsual: self = .complete
         case .leaking where isQuiet: self = .quiet
-        case .quiet where hasFlow: self = .used
+        case .quiet where !isQuiet: self = .used
         case .used where isQuiet: self = .complete
         default: break
         }
