@@ -81,10 +81,25 @@ extension Reader {
         if interpreter.rules.hasSparkplug {
             interpreter.sparkplug.adopt(sparkplug)
         }
+        if number == 0, records.loadedAt.microseconds == .min { warnOfSpareSessions(among: stored.keys) }
         records.note(stored: filters)
         sleepers.adopt(stored.keys.filter { $0.scope == Records.sleeperScope }.compactMap { DeviceID($0.topic) })
         subscribe()
         handle(.inherit(filters))
+    }
+
+    /// The broker goes on queueing for the readers that a higher `--mqtt-readers` once had.
+    private func warnOfSpareSessions(among keys: some Sequence<SourceRecord.Key>) {
+        let stem = clientID.dropLast()
+        let spare = Set(keys.map(\.scope)).filter {
+            $0.hasPrefix(stem) && Int($0.dropFirst(stem.count)) ?? 0 >= settings.readers
+        }
+        guard !spare.isEmpty else { return }
+        logger.warning(
+            """
+            the MQTT broker may keep messages for sessions that nobody reads: unless you have removed those, \
+            raise --mqtt-readers again to read them
+            """, metadata: ["sessions": "\(spare.sorted().joined(separator: ", "))"])
     }
 
     func checkRepeats() async {
