@@ -4,7 +4,7 @@ import Foundation
 struct SheetSpelling {
     /// The headings of a column that says whether a register can be read or written.
     static let accessKeys = ["r/w", "rw", "r_/_w", "read/write", "access", "zugriff"]
-    private static let writeOnly: Set = ["w", "wo", "write", "write only", "write-only"]
+    private static let writeOnly: Set = ["w", "wo", "write", "writeonly"]
     private static let numberKeys = ["scale", "offset", "no_value"]
 
     /// The marks that the sheet's numbers show to be decimal ones.
@@ -19,7 +19,8 @@ struct SheetSpelling {
     }
 
     func rewritten(_ row: [String: String], line: Int) throws(MapError) -> [String: String] {
-        if Self.accessKeys.contains(where: { Self.writeOnly.contains(row[$0]?.lowercased() ?? "") }) {
+        if Self.accessKeys.contains(where: { Self.writeOnly.contains(row[$0]?.lowercased().filter(\.isLetter) ?? "") })
+        {
             throw MapError("line \(line): this register can only be written: remove its row")
         }
         var row = row
