@@ -28,11 +28,14 @@ struct AlarmBook: Hashable, Sendable {
     }
 
     mutating func hear(
-        _ episode: AnomalyEpisode, _ source: EpisodeSource, priority: AlarmPriority = .low, _ step: inout Step
+        _ heard: AnomalyEpisode, _ source: EpisodeSource, priority: AlarmPriority = .low, _ step: inout Step
     ) {
-        guard episode.kind != .fleet else { return }
-        recall(episode)
-        let line = AlertLine(episode)
+        guard heard.kind != .fleet else { return }
+        recall(heard)
+        let line = AlertLine(heard)
+        // A learned alarm keeps its id when it breaks a limit. Its first reading may later prove to have broken the other.
+        let isTaken = lines[line].contains { $0.episode.id == heard.id && $0.episode.isOnOtherSide(of: heard) }
+        let episode = isTaken ? heard.with(id: heard.id.with("other"), end: heard.end) : heard
         takeLatePeak(of: episode, in: line, &step)
         var entries = lines[line]
         // A known episode seems open if its source lags. If it ends later, late readings have merged it with the next one.

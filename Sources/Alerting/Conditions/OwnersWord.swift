@@ -172,7 +172,12 @@ struct OwnersWord {
             return true
         }
         guard episode.end == nil else { return false }
-        guard condition.row.metric.time < episode.start else {
+        // The present reading may have the very time of one from before the step.
+        let row = condition.row.metric
+        guard
+            row.time < episode.start
+                || (row.time == episode.start && condition.isBehind && row.verdict.result != .anomaly)
+        else {
             return isRepeat && hasSwung && !book.lines[AlertLine(episode)].contains { !$0.isOver && $0.isSame(episode) }
         }
         guard condition.isBehind else { return false }

@@ -110,6 +110,14 @@ import Testing
         expectNoFinding(in: OracleWorld(seed: 1_837_538, hasReader: true, savesSeldom: true))
     }
 
+    @Test func aBreachIsToldAlthoughTheOtherSideHasItsID() {
+        expectNoFinding(in: OracleWorld(seed: 1_858_710, hasReader: true, savesSeldom: true))
+    }
+
+    @Test func aClockThatMeetsAnOldReadingAgainRaisesNoAlarm() {
+        expectNoFinding(in: OracleWorld(seed: 1_867_628, hasReader: true))
+    }
+
     @Test func aLeapOfTheClockShortensNoWait() { expectNoFinding(in: OracleWorld(seed: 1_841_312, hasReader: true)) }
 
     @Test func aSilenceAfterAReadingOf1970IsAReturn() {
