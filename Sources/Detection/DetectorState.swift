@@ -127,7 +127,7 @@ package struct DetectorState: Hashable, Sendable {
         let mayBeLeak = hasAlarm && rules.has(.baseLoad) && alarm.map(mayLeak) == true
         let terms = Diary.Terms(
             patience: patience, rules: rules, leastRise: counter.isKnown ? resolution.step : nil, mayBeLeak: mayBeLeak,
-            keepsLeak: diary.hasNote && mostlyRests)
+            keepsLeak: mayBeLeak || (counter.isKnown && diary.hasNote && mostlyRests))
         diary.turn(entry, length: length, picture, terms)
     }
 

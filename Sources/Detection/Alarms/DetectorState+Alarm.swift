@@ -42,7 +42,7 @@ extension DetectorState {
 
     /// A note that came during an alarm tells of the same fault. But a stay ends at the mean, which a leak may be near.
     private mutating func endLeak(with alarm: OpenAlarm) {
-        guard let note = diary.note, note.isLeak, note.mayBeMended,
+        guard let note = diary.note, note.isLeak, note.mayBeMended(isOfTotal: counter.isKnown),
             (Double(note.age) + 1) * .hour < picture.time.seconds(since: alarm.start),
             alarm.cause != .stay || note.isBack(at: picture.value)
         else { return }

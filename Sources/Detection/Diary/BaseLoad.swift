@@ -73,7 +73,9 @@ struct BaseLoad: Hashable, Sendable {
             (test.floor, test.deviations) = (2 * test.floor, 2 * test.deviations)
         }
         let plain = test
-        if isSettled { test.floor = min(plain.floor, max(smallest(above: usual), swing, finest)) }
+        if isSettled, usual.median > Self.small.meanPart * Double(scale) {
+            test.floor = min(plain.floor, max(smallest(above: usual), swing, finest))
+        }
         let step = value - ([days[1], days[2]].compactMap(\.self).min() ?? usual.median)
         if value - usual.median > Self.plainTimes * plain.line(usual), days[7] != nil { test.days -= 1 }
         let mayRise = days.run > 0 || usual.isWeekly || step > Self.stepPart * test.line(usual)
@@ -121,7 +123,7 @@ struct BaseLoad: Hashable, Sendable {
     /// Whether a day was as quiet as before: in the note's own hours, or for longer than a plumber shuts a valve.
     /// - Parameter wasAlarmed: A few quiet hours may then be those of a meter that hung.
     func isBack(from note: DiaryNote, on day: DiaryDay, wasAlarmed: Bool) -> Bool {
-        guard note.mayBeMended else { return false }
+        guard note.mayBeMended(isOfTotal: day.leastRise != nil) else { return false }
         let offset = days.usual(least: 1)?.offset ?? 0
         let flows = day.flows.most
         let quiet = flows.indices.filter { hour in
@@ -137,7 +139,7 @@ struct BaseLoad: Hashable, Sendable {
     /// Whether two of the note's hours in a row are as quiet as before. A base load that follows the week is judged by whole days.
     /// - Parameter leastRise: A counter may have been about to rise by this much.
     func isMended(_ note: DiaryNote, by means: [Double], untilHour hour: Int, leastRise: Double?) -> Bool {
-        note.isAbout(hour: hour, within: Self.quietHours) && note.mayBeMended
+        note.isAbout(hour: hour, within: Self.quietHours) && note.mayBeMended(isOfTotal: leastRise != nil)
             && means.map { $0 + (leastRise ?? 0) }.allSatisfy { note.isBack(at: $0) && !note.isStop($0) }
             && days.usual(least: 1)?.isWeekly != true
     }

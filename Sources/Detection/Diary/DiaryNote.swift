@@ -90,8 +90,8 @@ package struct DiaryNote: Hashable, Sendable {
     /// Whether an hour has far less than the usual base load. That shows no repair, but that the meter or the supply has stopped.
     func isStop(_ flow: Double) -> Bool { subject == .baseLoad && abs(flow) < Self.stoppedPart * Double(before) }
 
-    /// Whether quiet hours may end it.
-    var mayBeMended: Bool { subject != .baseLoad || proof == .complete }
+    /// Whether quiet hours may end it. Most series that are no totals belong to machines, whose rest is their recovery.
+    func mayBeMended(isOfTotal: Bool) -> Bool { !isOfTotal || subject != .baseLoad || proof == .complete }
 
     mutating func take(hour flow: Double) {
         proof.take(
