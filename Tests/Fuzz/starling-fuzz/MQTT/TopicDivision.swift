@@ -1,0 +1,1 @@
+../../../../Sources/MQTT/Topics/TopicDivision.swift
