@@ -34,7 +34,7 @@ package final class ImportScribe: Sendable {
     private let state = Mutex(State())
     /// Whether a write has outlasted the patience and goes on. Nobody waits for another meanwhile.
     private let isStalled = Atomic(false)
-    private let lastTurn = Mutex<Task<StoreError?, Never>?>(nil)
+    private let turnstile = Turnstile()
     private let changes = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
 
     /// Call it before the batch is offered.
@@ -95,22 +95,11 @@ package final class ImportScribe: Sendable {
 
     /// Writes take turns. If two crossed, the older could land last, and a crash would then leave the line too short.
     package func write(to journal: any JournalService) async throws(StoreError) {
-        let turn = lastTurn.withLock { last in
-            let turn = Task { [before = last] in
-                _ = await before?.value
-                return await self.writeUnwritten(to: journal)
+        try await turnstile.pass { () async throws(StoreError) in
+            for (entry, revision) in state.withLock({ $0.lines.unwritten }) {
+                _ = try await journal.add(entry)
+                state.withLock { $0.lines.noteWritten(entry.id, revision: revision) }
             }
-            last = turn
-            return turn
         }
-        if let error = await turn.value { throw error }
-    }
-
-    private func writeUnwritten(to journal: any JournalService) async -> StoreError? {
-        for (entry, revision) in state.withLock({ $0.lines.unwritten }) {
-            do { _ = try await journal.add(entry) } catch { return error }
-            state.withLock { $0.lines.noteWritten(entry.id, revision: revision) }
-        }
-        return nil
     }
 }

@@ -1,10 +1,14 @@
 /// Lets tasks through one at a time, in the order of their arrival, also while they wait for a store.
-actor Turnstile {
+package actor Turnstile {
     private var isTaken = false
     /// Each open request has at most one place here.
     private var waiting: ArraySlice<CheckedContinuation<Void, Never>> = []
 
-    nonisolated func pass<Value, Failure>(_ body: () async throws(Failure) -> Value) async throws(Failure) -> Value {
+    package init() {}
+
+    package nonisolated func pass<Value, Failure>(_ body: () async throws(Failure) -> Value) async throws(Failure)
+        -> Value
+    {
         await enter()
         do {
             let value = try await body()
