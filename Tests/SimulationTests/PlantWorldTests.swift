@@ -9,4 +9,9 @@ import Testing
             #expect(world.findings + world.falseEnds == [] && world.alarmsCount >= 4, "seed \(seed)")
         }
     }
+
+    @Test(arguments: [2_020_065, 2_028_149]) func sendersThatChangeWithoutTheStoreLeaveOneActiveAlarm(seed: UInt64) {
+        let world = PlantWorld(seed: seed)
+        #expect(world.findings + world.falseEnds == [])
+    }
 }

@@ -19,14 +19,18 @@ extension Alarm {
         var last: [Line: Int] = [:]
         // An alarm that has returned after a swing outlasts the one of the other side.
         var outlasting: [Line: Int] = [:]
+        // A graver alarm that is over stands beside an open one, and must not part that from its open twins.
+        var open: [Line: Int] = [:]
         for alarm in all.sorted(by: { $0.alert.episode.isBefore($1.alert.episode) }) {
             let lines = Line.all(of: alarm.alert)
             let across = lines.compactMap { outlasting[$0] }.filter {
                 listed[$0].alert.episode.overlaps(alarm.alert.episode)
             }
-            let place = Set(lines.compactMap { last[$0] } + across).filter { listed[$0].isSame(asLater: alarm.alert) }
-                .max()
+            let isActive = !alarm.isOver && alarm.alert.episode.kind == .anomaly && alarm.alert.cause != .system
+            let place = [isActive ? lines.compactMap { open[$0] } : [], lines.compactMap { last[$0] } + across].lazy
+                .compactMap { Set($0).filter { listed[$0].isSame(asLater: alarm.alert) }.max() }.first
             for line in lines {
+                if isActive { open[line] = place ?? listed.count }
                 guard let old = last.updateValue(place ?? listed.count, forKey: line), listed[old].isOver,
                     listed[old].alert.episode.isOnOtherSide(of: alarm.alert.episode)
                 else { continue }
