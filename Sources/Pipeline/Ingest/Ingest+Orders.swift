@@ -186,15 +186,15 @@ extension Ingest {
     }
 
     private nonisolated func read(_ purpose: IngestCore.ReadPurpose, _ id: LogID, _ start: IngestCore.ReadStart) async {
-        let cursor =
+        let (cursor, wanted): (LogCursor, LogPosition) =
             switch start {
-            case .cursor(let cursor): cursor
-            case .position(let position): log.cursor(at: position)
+            case .cursor(let cursor): (cursor, .start)
+            case .position(let position): (log.cursor(at: position), purpose == .backfill ? position : .start)
             }
         // The log was retired after this read was issued, so the position now refers to other readings.
         guard cursor.log == id else { return await step(.logReadFailed(purpose, id)) }
         do {
-            let chunk = try await log.read(from: cursor, bytesMax: Self.readBytesMax)
+            let chunk = try await log.read(from: cursor, bytesMax: Self.readBytesMax, wanted: wanted)
             await step(.logRead(purpose, chunk.records, next: chunk.next, isAtEnd: chunk.isAtEnd))
         } catch {
             logger.error("the ingest log cannot be read", metadata: ["reason": "\(error)"])

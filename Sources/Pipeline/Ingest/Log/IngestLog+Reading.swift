@@ -21,13 +21,17 @@ extension IngestLog {
     /// into a trimmed segment continues at the first remaining one.
     ///
     /// Corrupt bytes are skipped and counted; lost readings show as gaps between positions.
+    /// - Parameter wanted: Leaves out the records that end before this position, without decoding them. A cursor begins at a
+    ///   segment's start, so they can hold a million readings.
     /// - Throws: `.staleCursor`, `.closed`, `.busy`, `.folder` (the file cannot be opened; retry or give up).
-    package func read(from cursor: LogCursor, bytesMax: Int) async throws(LogError) -> LogChunk {
+    package func read(from cursor: LogCursor, bytesMax: Int, wanted: LogPosition = .start) async throws(LogError)
+        -> LogChunk
+    {
         try beginCall()
         let result = await reading.run { () -> Result<LogChunk, LogError> in
             self.endCall()
             do throws(LogError) {
-                return .success(try self.readNow(from: cursor, bytesMax: bytesMax))
+                return .success(try self.readNow(from: cursor, bytesMax: bytesMax, wanted: wanted))
             } catch {
                 return .failure(error)
             }
@@ -35,7 +39,7 @@ extension IngestLog {
         return try result.get()
     }
 
-    private func readNow(from cursor: LogCursor, bytesMax: Int) throws(LogError) -> LogChunk {
+    private func readNow(from cursor: LogCursor, bytesMax: Int, wanted: LogPosition) throws(LogError) -> LogChunk {
         let (id, segments, end, failure) = state.withLock { ($0.id, $0.segments, $0.end, $0.failure) }
         if let failure, failure.code == .closed { throw failure }
         guard cursor.log == id, var index = segments.firstIndex(where: { $0.base >= cursor.segment }) else {
@@ -53,14 +57,15 @@ extension IngestLog {
             let offset = Self.place(next.offset, in: segment)
             let path = folder.log + "/" + segment.name
             let part = try reader.withLock { (reader) throws(LogError) in
-                try reader.read(segment, at: path, from: offset, bytesMax: bytesLeft, seal: seal, folder: folder)
+                try reader.read(
+                    segment, at: path, from: offset, bytesMax: bytesLeft, wanted: wanted, seal: seal, folder: folder)
             }
             records += part.records
             damagedSpans += part.damagedSpans
             if part.damagedSpans > 0 { markDamaged(segment.base) }
             position = max(position, part.position)
             next = LogCursor(log: id, segment: segment.base, offset: part.offset)
-            bytesLeft -= Int(clamping: part.offset - offset)
+            bytesLeft -= Int(clamping: part.offset - part.firstOffset)
             guard part.isAtEnd else { break }
             if index == segments.count - 1 {
                 return LogChunk(

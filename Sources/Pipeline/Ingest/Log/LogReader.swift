@@ -23,7 +23,9 @@ struct LogReader {
     struct Part {
         var records: [LogRecord] = []
         var damagedSpans = 0
-        /// The offset in the segment at which to continue.
+        /// The offset in the segment after the unwanted records at the start.
+        var firstOffset: UInt64
+        /// The offset at which to continue.
         var offset: UInt64
         /// The position after the last reading read.
         var position: LogPosition
@@ -32,17 +34,22 @@ struct LogReader {
 
     /// Reads about `bytesMax` bytes of records, and at least one record, between `offset` and `segment.writtenBytes`.
     mutating func read(
-        _ segment: Segment, at path: String, from offset: UInt64, bytesMax: Int, seal: FrameSeal, folder: DataFolder
+        _ segment: Segment, at path: String, from offset: UInt64, bytesMax: Int, wanted: LogPosition,
+        seal: FrameSeal, folder: DataFolder
     ) throws(LogError) -> Part {
         let file = try open(path, folder: folder)
         var walker = SegmentWalker(
             file: file, from: offset, to: segment.writtenBytes, seal: seal, calls: calls, windowBytes: bytesMax,
             buffer: buffer)
         buffer = []
-        var part = Part(offset: offset, position: segment.base)
+        var part = Part(firstOffset: offset, offset: offset, position: segment.base)
         // A damaged span is skipped in one step, so that it is counted once.
-        walk: while part.records.isEmpty || walker.offset - offset < UInt64(bytesMax) {
+        walk: while part.records.isEmpty || walker.offset - part.firstOffset < UInt64(bytesMax) {
             switch walker.next() {
+            case .record(let frame, _) where frame.end < wanted:
+                if frame.kind == .readings { part.position = max(part.position, frame.end) }
+                if part.records.isEmpty { part.firstOffset = walker.offset }
+                part.offset = walker.offset
             case .record(let frame, let place):
                 let record = walker.withPayload(of: frame, at: place) { try? LogRecord(frame: frame, payload: $0) }
                 if let record {
