@@ -11,8 +11,9 @@ struct NamesakeBook: Sendable {
         let key: UInt16
     }
 
-    /// The book starts afresh after this many devices, which take 8 MB.
-    private static let devicesMax = 390_000
+    /// A book of this many devices, at 22 bytes each, takes no more until the next round begins it afresh. If it did so at
+    /// once, it would forget each device of a larger fleet before its next message, and tell the other nodes of them all.
+    private let devicesMax: Int
     /// Maximum number of origins that a warning can name, and of claims and warnings that wait.
     private static let originsMax = 10_000
     private static let claimsMax = 20_000
@@ -26,6 +27,8 @@ struct NamesakeBook: Sendable {
     private var claims: [Claim] = []
     private var warnings: [DeviceID: Rejection] = [:]
 
+    init(devicesMax: Int = 390_000) { self.devicesMax = devicesMax }
+
     private static func mark(_ origin: String, _ key: UInt16) -> UInt64 { FNV1a.hash(origin) << 24 | UInt64(key) << 8 }
 
     /// Takes devices that this node has heard.
@@ -35,7 +38,7 @@ struct NamesakeBook: Sendable {
         // With the hashes made first, the processor fetches several of the table's buckets at once.
         let hashes = devices.map(\.key)
         for index in hashes.indices where index == 0 || hashes[index - 1] != hashes[index] {
-            if marks.count >= Self.devicesMax { (marks, origins) = (KeyTable(), [:]) }
+            if marks.count >= devicesMax, !marks.contains(hashes[index]) { continue }
             let before = marks.updateValue(mark, forKey: hashes[index])
             guard before != mark else { continue }
             let claim = Claim(device: devices[index], origin: origin, key: key)
@@ -72,7 +75,10 @@ struct NamesakeBook: Sendable {
     }
 
     /// Makes each device's next message a claim again, for the nodes that have missed the first.
-    mutating func beginRound() { round &+= 1 }
+    mutating func beginRound() {
+        round &+= 1
+        if marks.count >= devicesMax { (marks, origins) = (KeyTable(), [:]) }
+    }
 
     mutating func takeClaims() -> [Claim] { exchange(&claims, with: []) }
     mutating func takeWarnings() -> [Rejection] { Array(exchange(&warnings, with: [:]).values) }

@@ -16,6 +16,8 @@ package final class NamesakeWatch: Source {
     package let name = "namesakes"
     package let metricsHelp: [String: String] = [:]
     private let book = Mutex(NamesakeBook())
+    /// The last question of this node, because `consult` asks it too.
+    private let told = Mutex("")
 
     /// - Parameter origin: The way in, as a person reads it.
     package func note(_ devices: [DeviceID], from origin: String, by caller: Caller = .anonymous) {
@@ -24,10 +26,9 @@ package final class NamesakeWatch: Source {
     }
 
     package func run(on host: SourceHost) async {
-        // `consult` asks this node too, which must know its own calls.
-        let caller = JSONTree.text("\(UInt64.random(in: 0...UInt64.max))")
         host.node.sources.answer(for: name) { question in
-            if let tree = JSONTree(json: question), tree["caller"] != caller { self.compare(tree["claims"] ?? .null) }
+            let isOwn = self.told.withLock { ByteOrder.areEqual($0, question) }
+            if !isOwn, let claims = JSONTree(json: question)?["claims"] { self.compare(claims) }
             return nil
         }
         await cancelWhenGracefulShutdown {
@@ -35,20 +36,22 @@ package final class NamesakeWatch: Source {
             while await Metronome.pause(for: Self.period) {
                 periods += 1
                 if periods.isMultiple(of: Self.periodsInRound) { self.book.withLock { $0.beginRound() } }
-                await self.tell(host.node, as: caller)
+                await self.tell(host.node)
             }
         }
     }
 
-    private func tell(_ node: any SourceNode, as caller: JSONTree) async {
+    private func tell(_ node: any SourceNode) async {
         let (claims, warnings) = book.withLock { ($0.takeClaims(), $0.takeWarnings()) }
         if !warnings.isEmpty { node.intake.noteRejected(warnings, from: "") }
         for start in stride(from: 0, to: claims.count, by: Self.toldMax) where !Task.isCancelled {
             let part = claims[start...].prefix(Self.toldMax).map { claim -> JSONTree in
                 ["device": .text(claim.device.text), "origin": .text(claim.origin), "key": .number(Double(claim.key))]
             }
-            let question: JSONTree = ["caller": caller, "claims": .array(part)]
-            _ = await node.sources.consult(name, question.json, within: Self.patience)
+            let question = (["claims": .array(part)] as JSONTree).json
+            told.withLock { $0 = question }
+            defer { told.withLock { $0 = "" } }
+            _ = await node.sources.consult(name, question, within: Self.patience)
         }
     }
 

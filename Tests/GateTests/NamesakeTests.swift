@@ -28,6 +28,18 @@ struct NamesakeTests {
         #expect(warnings == [0, 0, 1, 0, 1, 1, 0])
     }
 
+    @Test func aFullBookKeepsItsDevicesAndTakesOthersInTheNextRound() {
+        var book = NamesakeBook(devicesMax: 1)
+        let fan = [DeviceID(unchecked: "fan")]
+        for _ in 0..<2 { book.note(pump + fan, from: "/data", key: 0) }
+        #expect(book.takeClaims().map(\.device) == pump)
+        book.note(pump, from: "Tasmota", key: 0)
+        #expect(book.takeWarnings().count == 1 && book.takeClaims().count == 1)
+        book.beginRound()
+        book.note(fan, from: "/data", key: 0)
+        #expect(book.takeClaims().map(\.device) == fan)
+    }
+
     @Test func theLevelsBeforeTheDeviceTellOriginsApart() {
         func origin(_ form: Sender.Form, _ topic: String) -> String {
             Sender(form, device: "d", type: "t").origin(of: .null, topic: topic.split(separator: "/"))
