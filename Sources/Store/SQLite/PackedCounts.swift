@@ -89,10 +89,13 @@ enum PendingCounts {
         try insert.bind(Int64(counts.series.count), 1)
         try insert.bind(counts.bytes, 2)
         try insert.run()
-        let total = try connection.statement("SELECT COUNT(*), SUM(series) FROM reading_counts")
+        let total = try connection.statement(
+            "SELECT COUNT(*), SUM(series), (SELECT MAX(id) FROM series) FROM reading_counts")
         _ = try total.step()
+        let factor = min(max(1, total.int64(2) / SQLiteLimits.pendingCountsFleet), SQLiteLimits.pendingCountsFactorMax)
         let isMuch =
-            total.int64(0) >= SQLiteLimits.pendingCountsMax || total.int64(1) >= SQLiteLimits.pendingCountedSeriesMax
+            total.int64(0) >= factor * SQLiteLimits.pendingCountsMax
+            || total.int64(1) >= factor * SQLiteLimits.pendingCountedSeriesMax
         total.reset()
         if isMuch { try settle(connection) }
     }

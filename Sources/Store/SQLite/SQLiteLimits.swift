@@ -76,6 +76,9 @@ enum SQLiteLimits {
     /// transactions count the same series, so each fold should cover many.
     static let pendingCountsMax: Int64 = 64
     static let pendingCountedSeriesMax: Int64 = 262_144
+    /// Both are multiplied for a store with several times so many series, or each reading would update a row.
+    static let pendingCountsFleet: Int64 = 65_536
+    static let pendingCountsFactorMax: Int64 = 16
 
     /// Maximum number of rows in `quarantine`. Further readings are only counted and logged.
     static let quarantineCountMax = 100_000

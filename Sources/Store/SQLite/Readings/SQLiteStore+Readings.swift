@@ -32,7 +32,7 @@ extension SQLiteStore {
     package func series(in slots: [Slot]) async throws(StoreError) -> [ListedSeries] {
         try await read("listing series") { connection in
             var listed = try SlotSeries.list(slots, connection)
-            let pending = try PendingCounts.sums(connection)
+            let pending = try PendingCounts.sums(of: listed.map(\.id).sorted(), connection)
             for index in listed.indices { listed[index].readingsCount &+= pending[listed[index].id] ?? 0 }
             return listed
         }
