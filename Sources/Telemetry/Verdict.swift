@@ -174,6 +174,13 @@ package struct VerdictBatch: Hashable, Sendable {
 
     package init() {}
 
+    package init(reserving count: Int) {
+        results.reserveCapacity(count)
+        scores.reserveCapacity(count)
+        isLate.reserveCapacity(count)
+        modelIndices.reserveCapacity(count)
+    }
+
     package init(repeating verdict: Verdict, count: Int) {
         results = .init(repeating: verdict.result, count: count)
         scores = .init(repeating: verdict.score, count: count)
@@ -255,7 +262,7 @@ package struct VerdictBatch: Hashable, Sendable {
 
     /// Finds or adds a model. A batch has only a few, one per metric, so a linear search from the end is fastest.
     private mutating func modelIndex(of model: ModelID) -> UInt16 {
-        if let index = models.lastIndex(of: model) { return UInt16(index) }
+        for index in models.indices.reversed() where models[index] == model { return UInt16(index) }
         precondition(models.count < Self.modelsCountMax, "more than \(Self.modelsCountMax) models in one batch")
         models.append(model)
         return UInt16(models.count - 1)

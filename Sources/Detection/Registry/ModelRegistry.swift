@@ -16,7 +16,17 @@ package struct ModelRegistry: Hashable, Sendable {
         case active(Model)
     }
 
+    /// The model that the last reading has found. It makes no registry differ from another.
+    private struct LastFound: Hashable, Sendable {
+        var metric = Metric(unchecked: "")
+        var model: Model?
+
+        static func == (_: Self, _: Self) -> Bool { true }
+        func hash(into _: inout Hasher) {}
+    }
+
     private var entries: [Metric: Entry] = [:]
+    private var lastFound = LastFound()
     /// The keys of `entries` by their hash, so that a reading finds its family without copying the name.
     private var names: [UInt64: Metric] = [:]
     /// The models that instances of families have found, so that their next readings need one lookup.
@@ -71,11 +81,14 @@ package struct ModelRegistry: Hashable, Sendable {
         return model
     }
 
-    /// The same as `model(for:)`, but faster for the instance of a family.
+    /// The same as `model(for:)`, but faster for the metric of the last call and for the instance of a family.
     package mutating func rememberedModel(for metric: Metric) -> Model? {
-        if metric.mayBeInstance, let known = instances[metric] { return known }
+        if metric == lastFound.metric, let known = lastFound.model { return known }
+        let mayBeInstance = metric.mayBeInstance
+        if mayBeInstance, let known = instances[metric] { return known }
         let model = model(for: metric)
-        if metric.mayBeInstance, instances.count < Self.instancesMax { instances[metric] = model }
+        if mayBeInstance, instances.count < Self.instancesMax { instances[metric] = model }
+        lastFound = LastFound(metric: metric, model: model)
         return model
     }
 
@@ -169,7 +182,7 @@ package struct ModelRegistry: Hashable, Sendable {
         names[Self.hash(metric.text.utf8)] = metric
         entries[metric] = .active(model)
         awaited.remove(metric)
-        instances = [:]
+        (instances, lastFound) = ([:], LastFound())
         return true
     }
 }

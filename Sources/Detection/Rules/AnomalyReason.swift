@@ -1,7 +1,7 @@
 package import Telemetry
 
-/// Why a reading is an anomaly.
-package enum AnomalyReason: Hashable, Sendable, CustomStringConvertible {
+/// Why a reading is an anomaly. It is indirect, so that the assessment of a normal reading fits into registers.
+package indirect enum AnomalyReason: Hashable, Sendable, CustomStringConvertible {
     /// One reading is off its forecast, in signed deviations. `hour` is set if that hour's usual value was used.
     case spike(deviations: Double, hour: Int?)
     /// The value is outside the observed range, whose nearest bound is `edge`.
