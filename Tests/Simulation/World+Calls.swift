@@ -139,7 +139,7 @@ extension World {
                 }
                 let expected = reference.count(reading, receivedAt: receivedAt, by: model)
                 if isFirst, verdicts[place] != expected {
-                    problem("\(nodes[address.node].name) says \(verdicts[place]), \(expected) is right")
+                    problem("\(nodes[address.node].name) says \(verdicts[place]) of \(number), \(expected) is right")
                 }
                 guard scenario.isOrderly, !isHealed else { continue }
                 let unmoved = unmoved[part.slot, default: SlotReferenceModel()].count(
