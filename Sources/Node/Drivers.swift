@@ -33,7 +33,7 @@ package struct Drivers: Sendable {
 
     init(
         _ settings: Node.Settings, log: IngestLog, store: any Store, incarnation: UInt64,
-        neighbourhood: Node.Networking?, telling: AlertSending, logger: Logger
+        neighbourhood: Node.Networking?, telling: AlertSending, steadyWithin: Int64, logger: Logger
     ) {
         let clock = SystemClock()
         let system = neighbourhood?.system ?? ClusterActorSystem(node: settings.name, incarnation: incarnation)
@@ -83,7 +83,7 @@ package struct Drivers: Sendable {
                     devices: await scoring.whenLocal { $0.devicesCount } ?? 0, backlog: await ingest.backlog(),
                     refuses: await ingest.refuses(within: PruningRole.refusalsKept), token: schedulers.token)
             } settle: {
-                await scoring.whenLocal { await $0.settle(isForPruner: true) } ?? false
+                await scoring.whenLocal { await $0.settle(steadyWithin: steadyWithin) } ?? false
             } hear: {
                 farewells.hear($0)
             }

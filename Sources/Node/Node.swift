@@ -10,6 +10,7 @@ import ServiceLifecycle
 import Synchronization
 package import Telemetry
 package import Transport
+import Upkeep
 
 /// Wires and runs the roles of one node. No role knows the node (docs/develop/architecture.md).
 package final class Node: Service, SourceNode {
@@ -110,7 +111,7 @@ package final class Node: Service, SourceNode {
         (self.settings, self.store, self.log, self.logger) = (settings, store, log, logger)
         drivers = Drivers(
             settings, log: log, store: store, incarnation: incarnation, neighbourhood: neighbourhood, telling: telling,
-            logger: logger)
+            steadyWithin: scheduling?.rules.crowdAfter ?? 0, logger: logger)
         (self.neighbourhood, heartbeat, plantKeeper) = (neighbourhood, telling.heartbeat, drivers.plantKeeper)
         let (standing, ingest, scoring) = (drivers.standing, drivers.ingest, drivers.scoring)
         let (peers, desk) = (drivers.peers, drivers.desk)

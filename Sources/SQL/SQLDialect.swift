@@ -15,10 +15,15 @@ package enum SQLDialect {
     }
 
     /// When a device was last heard. The pruner treats a restore as activity of the device.
+    /// On PostgreSQL an owner may also have vouched for it (`SteadyDevices`).
     package var heard: String {
         self == .sqlite
             ? "MAX(devices.last_heard, IFNULL(devices.restored, devices.last_heard))"
-            : "greatest(devices.last_heard, devices.restored)"
+            : """
+            greatest(devices.last_heard, devices.restored, (
+                SELECT max(witnesses.heard) FROM steady_devices JOIN witnesses ON witnesses.id = steady_devices.witness
+                WHERE steady_devices.device = devices.id))
+            """
     }
 
     /// The rows that owners have saved, under the name `latest`. On PostgreSQL that name may belong to a slower view.

@@ -126,7 +126,8 @@ extension PruningRole: PrunedFlock {
         async let others = peers.ask(owners, within: Self.settlePatience) { owner in
             try await peers.overview(of: owner).settle()
         }
-        let isSettled = await scoring.whenLocal { await $0.settle(isForPruner: true) } ?? false
+        let steadyWithin = scheduling?.rules.crowdAfter ?? 0
+        let isSettled = await scoring.whenLocal { await $0.settle(steadyWithin: steadyWithin) } ?? false
         let answers = await others
         let unsettled = answers.given.filter { !$0.answer.isTrue }.map(\.owner.name) + answers.missing.map(\.name)
         return (isSettled ? unsettled : unsettled + [settings.name]).sorted()

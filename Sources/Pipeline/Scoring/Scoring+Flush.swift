@@ -12,13 +12,14 @@ extension Scoring {
     package func flush(maySkip: Bool = false) async { _ = await flushOnce(maySkip ? .due : .all) }
 
     /// Flushes until all changes made before the call are stored.
-    /// - Parameter isForPruner: It only has to learn which devices have reported.
+    /// - Parameter steadyWithin: Given for the pruner, which only has to learn which devices have reported. It treats all
+    ///   alike that have done so within these microseconds.
     /// - Returns: false if some could not be stored.
-    package func settle(isForPruner: Bool = false) async -> Bool {
+    package func settle(steadyWithin: Int64? = nil) async -> Bool {
         // A flush in progress has already taken its rows; they are stored by the time it ends.
         var left = slots.count
         for _ in 0..<Self.settleFlushesMax where left > 0 {
-            guard let count = await flushOnce(isForPruner ? .activity : .all) else { return false }
+            guard let count = await flushOnce(steadyWithin.map { .activity(steadyWithin: $0) } ?? .all) else { return false }
             left -= count
         }
         return left <= 0

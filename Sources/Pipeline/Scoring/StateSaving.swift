@@ -7,12 +7,20 @@ import Telemetry
 /// Moves an owner's states to the store.
 package struct StateSaving {
     /// What a flush must store.
-    enum Extent {
+    enum Extent: Equatable {
         case all
         /// Which devices have reported, and each state that a replay would not give.
-        case activity
+        case activity(steadyWithin: Int64)
         /// The same, but for the busy series of a large fleet, which wait for a later flush.
         case due
+
+        var heardNeed: HeardNeed {
+            switch self {
+            case .all: .exactly
+            case .activity(let time): .roughly(within: time)
+            case .due: .later
+            }
+        }
     }
 
     /// Limits, names or models have changed, so a replay would judge the unsaved readings by the wrong ones.
@@ -104,7 +112,7 @@ package struct StateSaving {
     /// - Returns: false if the store is unavailable.
     private static func hear(_ devices: Set<DeviceID>, _ extent: Extent, on owner: isolated Scoring) async -> Bool {
         guard let store = owner.store as? any SparingStore else { return true }
-        if (try? await store.hear(devices.sorted(), mayWait: extent == .due)) != nil { return true }
+        if (try? await store.hear(devices.sorted(), extent.heardNeed)) != nil { return true }
         for (slot, own) in Dictionary(grouping: devices, by: Slot.init(of:)) {
             StateReplay.putBack(Set(own), in: &owner.slots[Int(slot.number)])
         }

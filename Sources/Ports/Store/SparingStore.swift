@@ -10,11 +10,19 @@ package protocol SparingStore: Sendable {
     func adapt(toSeries count: Int, besideOlderNodes: Bool) async
 
     /// Does for devices that have reported what `ReadingStore.flush` does, without their rows. Call it without devices too.
-    /// - Parameter mayWait: Whether a later write may do it. The pruner needs the exact times.
-    func hear(_ devices: [DeviceID], mayWait: Bool) async throws(StoreError)
+    func hear(_ devices: [DeviceID], _ need: HeardNeed) async throws(StoreError)
 
     /// Like `ReadingStore.saved`, for a caller that needs only the newest values.
     func newest(in slots: [Slot]) async throws(StoreError) -> SavedRows
+}
+
+/// How soon a store must know when devices have reported.
+package enum HeardNeed: Hashable, Sendable {
+    /// A later write may do it.
+    case later
+    /// At once, but a device that has reported within so many microseconds may count as heard just now.
+    case roughly(within: Int64)
+    case exactly
 }
 
 /// A store from which a node may hold readings back (docs/develop/decisions/0085).

@@ -18,7 +18,10 @@ package struct StoreMove: Sendable {
     private static let readingsPerCommit = 20_000
     private static let names = ["devices", "series", "model_ids"]
     /// Tables that the commits fill, or that each store keeps in its own way.
-    static let derived = ["readings", "reading_counts", "outlines", "packed_days", "fitted_series", "deleted_series"]
+    static let derived = [
+        "readings", "reading_counts", "outlines", "packed_days", "fitted_series", "deleted_series", "witnesses",
+        "steady_devices",
+    ]
 
     package init(from source: SQLiteStore, to target: PostgresStore) { (self.source, self.target) = (source, target) }
 

@@ -2,6 +2,7 @@ import Depth
 import Harness
 import Ports
 import SQL
+import Synchronization
 import Telemetry
 import Testing
 
@@ -128,12 +129,12 @@ struct LatestViewTests {
         let device = Self.series.device
         #expect(try await setting.store.device(device)?.lastHeard == setting.start.advanced(byMicroseconds: 20_000_000))
         let isRecent = "SELECT last_heard > now() - interval '1 minute' FROM devices"
-        try await setting.store.hear([device], mayWait: true)
+        try await setting.store.hear([device], .later)
         #expect(try setting.run(isRecent) == "t")
         try setting.run("UPDATE devices SET last_heard = now() - interval '2 minutes'")
-        try await setting.store.hear([device], mayWait: true)
+        try await setting.store.hear([device], .later)
         #expect(try setting.run(isRecent) == "f")
-        try await setting.store.hear([], mayWait: false)
+        try await setting.store.hear([], .exactly)
         #expect(try setting.run(isRecent) == "t")
         await setting.store.close()
     }
@@ -153,12 +154,38 @@ struct LatestViewTests {
         await store.close()
     }
 
+    @Test func thePrunerSeesASteadyDeviceWithoutAnUpdateOfItsRow() async throws {
+        let setting = try await Setting()
+        let (store, device, need) = (setting.store, Self.series.device, HeardNeed.roughly(within: 60_000_000))
+        func silent() async throws -> [DeviceID] {
+            let time = Instant.now.advanced(byMicroseconds: -1_800_000_000)
+            return try await store.silentDevices(heardThrough: time, grace: nil, isHidden: false, limit: 9).map(
+                \.device)
+        }
+        for _ in 0..<2 { try await store.hear([device], .later) }
+        try setting.run("UPDATE devices SET last_heard = now() - interval '1 hour'")
+        #expect(try await silent() == [device])
+        // The second round is that of a store which has lost the list.
+        for _ in 0..<2 {
+            try setting.run("DELETE FROM witnesses")
+            try await store.hear([], need)
+            #expect(try await silent() == [])
+        }
+        #expect(try setting.run("SELECT last_heard < now() - interval '30 minutes' FROM devices") == "t")
+        let witness = store.heard.withLock { $0.witness }
+        try await store.use(store.flusher, "vouching") { link throws(Failure) in
+            try SteadyDevices.vouch(for: [DeviceID(unchecked: "another")], as: witness, link)
+        }
+        #expect(try await silent() == [device])
+        await store.close()
+    }
+
     @Test func aReportThatHasWaitedUndoesNoRetirement() async throws {
         let setting = try await Setting()
-        for _ in 0..<2 { try await setting.store.hear([Self.series.device], mayWait: true) }
+        for _ in 0..<2 { try await setting.store.hear([Self.series.device], .later) }
         try setting.run("UPDATE devices SET hidden = true")
         #expect(try await setting.store.retire(Self.series.device, by: "Ada"))
-        try await setting.store.hear([], mayWait: false)
+        try await setting.store.hear([], .exactly)
         #expect(try await setting.store.device(Self.series.device)?.isRetired == true)
         await setting.store.close()
     }
@@ -184,11 +211,26 @@ struct SparingPlanTests {
         var (heard, written) = (HeardDevices(), [Int64]())
         for second in stride(from: Int64(0), to: 900, by: 10) {
             let now = Self.moment(second)
-            let due = heard.due(after: second <= 300 ? [DeviceID(unchecked: "a")] : [], mayWait: true, now)
+            let due = heard.due(after: second <= 300 ? [DeviceID(unchecked: "a")] : [], .later, now)
             heard.noteStored(due, now)
             written += due.map { second - $0.age / 1_000_000 }
         }
         #expect(written == [0, 120, 240, 300])
+    }
+
+    @Test func onlyADeviceThatHasFallenSilentOrIsSlowIsWrittenForThePruner() {
+        let (quick, slow) = (DeviceID(unchecked: "quick"), DeviceID(unchecked: "slow"))
+        var (heard, written, steady) = (HeardDevices(), [DeviceID: [Int64]](), [[DeviceID]]())
+        for second in stride(from: Int64(0), through: 240, by: 10) {
+            let (now, isAsked) = (Self.moment(second), second.isMultiple(of: 60))
+            let reporting = (second <= 200 ? [quick] : []) + (second.isMultiple(of: 40) ? [slow] : [])
+            let due = heard.due(after: reporting, isAsked ? .roughly(within: 30_000_000) : .later, now)
+            heard.noteStored(due, now)
+            for (device, age) in due { written[device, default: []].append(second - age / 1_000_000) }
+            if isAsked { steady.append(heard.steady(within: 30_000_000, now)) }
+        }
+        #expect(written == [quick: [0, 120, 200], slow: [0, 40, 120, 160, 240]])
+        #expect(steady == [[], [quick], [quick], [quick], []])
     }
 
     @Test func thePrunerGetsEachTimeOnceAndExactly() {
@@ -196,8 +238,8 @@ struct SparingPlanTests {
         for second in stride(from: Int64(0), through: 180, by: 10) {
             let now = Self.moment(second)
             let isTaken = second == 110 && heard.takes(device, now)
-            for mayWait in second.isMultiple(of: 60) ? [true, false, false] : [true] {
-                let due = heard.due(after: second < 110 && mayWait ? [device] : [], mayWait: mayWait, now)
+            for need in second.isMultiple(of: 60) ? [HeardNeed.later, .exactly, .exactly] : [.later] {
+                let due = heard.due(after: second < 110 && need == .later ? [device] : [], need, now)
                 heard.noteStored(due, now)
                 written += due.map { second - $0.age / 1_000_000 }
             }

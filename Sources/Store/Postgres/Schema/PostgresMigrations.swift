@@ -14,7 +14,7 @@ enum PostgresMigrations {
         "alerts", "deliveries", "mutes", "shadow_scores", "limits", "device_names", "name_stamp", "mqtt_records",
         "faults", "incident_members", "link_key", "setup", "journal", "marks", "deeds", "imports", "unnoted_series",
         "alarm_acts", "plant_head", "plant_facts", "plant_changes", "plant_edits", "released_writes", "unscored_spans",
-        "import_claims", "backdated_readings", "packed_days", "fitted_series",
+        "import_claims", "backdated_readings", "packed_days", "fitted_series", "witnesses", "steady_devices",
     ]
 
     /// Names are compared as bytes. `result` is `ScoreResult`'s raw value; the two partial indexes hold only anomalies.
@@ -290,5 +290,6 @@ enum PostgresMigrations {
         SQLDialect.postgres.findingColumns, MemberTable.endings,
         UnscoredTable.addition, ImportClaims.addition(.postgres), BackdatedTable.addition,
         JournalTable.bodies(.postgres), PackedDay.addition, PointViews.addition, LatestView.addition,
+        SteadyDevices.addition,
     ]
 }

@@ -31,10 +31,10 @@ extension PostgresStore: SparingStore {
         }
     }
 
-    package func hear(_ devices: [DeviceID], mayWait: Bool) async throws(StoreError) {
+    package func hear(_ devices: [DeviceID], _ need: HeardNeed) async throws(StoreError) {
         let now = SystemClock().moment
         var rest = heard.withLock {
-            $0.due(after: devices.filter { SafeText.isStorable($0.text) }, mayWait: mayWait, now)
+            $0.due(after: devices.filter { SafeText.isStorable($0.text) }, need, now)
         }[...]
         while case let part = Array(rest.prefix(SQLLimits.flushRowsPerTransaction)), !part.isEmpty {
             try await use(flusher, "noting that \(part.count) devices report") { link throws(Failure) in
@@ -42,6 +42,13 @@ extension PostgresStore: SparingStore {
             }
             heard.withLock { $0.noteStored(part, now) }
             rest = rest.dropFirst(part.count)
+        }
+        guard case .roughly(let time) = need else { return }
+        let (steady, witness) = heard.withLock { ($0.steady(within: time, now), $0.witness) }
+        // Without a new time, the former list of this witness tells the pruner nothing new.
+        guard !steady.isEmpty else { return }
+        try await use(flusher, "noting that \(steady.count) devices report steadily") { link throws(Failure) in
+            try SteadyDevices.vouch(for: steady, as: witness, link)
         }
     }
 

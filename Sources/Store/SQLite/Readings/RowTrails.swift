@@ -8,9 +8,9 @@ extension SQLiteStore: SparingStore, HoldingStore {
 
     package func adapt(toSeries _: Int, besideOlderNodes _: Bool) {}
 
-    package func hear(_ devices: [DeviceID], mayWait: Bool) async throws(StoreError) {
+    package func hear(_ devices: [DeviceID], _ need: HeardNeed) async throws(StoreError) {
         guard !devices.isEmpty else { return }
-        let waits = mayWait && holdSign.isShown
+        let waits = need == .later && holdSign.isShown
         try await reaching { () async throws(StoreError) in try await self.writer.hear(devices, waits: waits) }
         if !waits { await sweep(for: 0) }
     }

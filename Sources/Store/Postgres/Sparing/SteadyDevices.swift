@@ -1,0 +1,42 @@
+import Ports
+import SQL
+import Telemetry
+
+/// Lets an owner tell the pruner with one update that thousands of devices still report (docs/develop/decisions/0086).
+///
+/// Each process is a *witness*. The devices that it lists in `steady_devices` count as heard at its row's time.
+enum SteadyDevices {
+    static let addition = (
+        table: "steady_devices", column: "witness",
+        script: """
+        CREATE TABLE witnesses (id bigint PRIMARY KEY, heard timestamptz NOT NULL);
+        CREATE TABLE steady_devices (
+            device bigint NOT NULL,
+            witness bigint NOT NULL REFERENCES witnesses ON DELETE CASCADE,
+            PRIMARY KEY (device, witness)
+        )
+        """
+    )
+
+    /// A witness that has said nothing for so many seconds has ended. Its devices keep the times in their own rows.
+    private static let keptSeconds = 86_400
+
+    /// Replaces the list of a witness. It sends all names each time, so a store that has stepped back is right again.
+    static func vouch(for devices: [DeviceID], as witness: Int64, _ link: Link) throws(Failure) {
+        let forgetting = Link.Statement(
+            "DELETE FROM witnesses WHERE heard < now() - interval '\(keptSeconds) seconds'")
+        let dating = Link.Statement(
+            "INSERT INTO witnesses VALUES ($1, now()) ON CONFLICT (id) DO UPDATE SET heard = excluded.heard",
+            [.int64(witness)])
+        let listing = Link.Statement(
+            """
+            WITH steady AS MATERIALIZED (SELECT id FROM devices WHERE name = ANY ($2)),
+            listed AS MATERIALIZED (SELECT device AS id FROM steady_devices WHERE witness = $1),
+            ended AS (
+                DELETE FROM steady_devices USING (TABLE listed EXCEPT TABLE steady) AS gone
+                WHERE device = gone.id AND witness = $1)
+            INSERT INTO steady_devices SELECT id, $1 FROM (TABLE steady EXCEPT TABLE listed) AS new
+            """, [.int64(witness), .texts(devices.map(\.text))])
+        try link.transaction { link throws(Failure) in _ = try link.pipeline([forgetting, dating, listing]) }
+    }
+}
