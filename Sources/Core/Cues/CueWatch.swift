@@ -151,6 +151,9 @@ package struct CueWatch: Sendable {
         if !changes.isEmpty { exchange(&changes, with: CueChanges()).wake(&slots, models, at: wall) }
     }
 
+    /// Whether `wake` has anything to do.
+    package var hasChanges: Bool { !changes.isEmpty }
+
     /// Readings of up to a day ago may still be judged, or checked again.
     private mutating func ask(for cue: Cue, _ need: CueIndex.Need, before time: Instant) {
         let from = max(

@@ -6,14 +6,17 @@ package import Telemetry
 extension SlotCore {
     /// Rows that changed since the last call, for the store's `latest`; marks them as taken.
     /// - Parameter maySkip: Leaves out the series whose saving can wait (`UnsavedChanges`).
-    package mutating func takeChanged(atMost limit: Int, maySkip: Bool = false, but: Set<DeviceID> = []) -> [LatestRow]
+    /// - Parameter devices: Nil for all.
+    package mutating func takeChanged(atMost limit: Int, maySkip: Bool = false, of devices: Set<DeviceID>? = nil)
+        -> [LatestRow]
     {
-        guard limit > 0, var open = takeOpen() else { return [] }
+        guard limit > 0, devices?.isEmpty != true, var open = takeOpen() else { return [] }
         var rows: [LatestRow] = []
         for number in open.series.indices where rows.count < limit && open.series[at: number]?.isChanged == true {
             if maySkip, open.series[at: number]?.unsaved.skip() == true { continue }
             let series = open.series.series(at: number)
-            if !but.contains(series.device), let row = open.series[at: number]?.takeRow(of: series) { rows.append(row) }
+            guard devices?.contains(series.device) != false else { continue }
+            if let row = open.series[at: number]?.takeRow(of: series) { rows.append(row) }
         }
         state = .open(open)
         return rows.sorted { $0.series < $1.series }

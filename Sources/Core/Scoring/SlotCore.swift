@@ -62,10 +62,6 @@ package struct SlotCore: Hashable, Sendable {
         case open(Open)
         /// Handed over. Calls are redirected to the new owner. → warming, cold
         case sealed(Sealed)
-
-        fileprivate var hasCalls: Bool {
-            if case .warming(let warming) = self { !warming.calls.isEmpty } else { false }
-        }
     }
 
     package enum Holder: Hashable, Sendable {
@@ -205,15 +201,22 @@ package struct SlotCore: Hashable, Sendable {
     package struct Status: Hashable, Sendable {
         package var isOpen = false
         package var awaitsRows = false
+        package var isWarming = false
         package var hasWaitingCalls = false
-        /// 0 while the slot is not open.
+        /// Both are 0 while the slot is not open.
         package var devicesCount = 0
+        package var seriesCount = 0
     }
 
     /// It changes nothing, but a call that is not `mutating` would copy the slot out of its array.
     package mutating func status() -> Status {
-        guard let open = takeOpen() else { return Status(awaitsRows: awaitsRows, hasWaitingCalls: state.hasCalls) }
-        let status = Status(isOpen: true, awaitsRows: open.rowsAskedAt != nil, devicesCount: open.series.devicesCount)
+        guard let open = takeOpen() else {
+            guard case .warming(let warming) = state else { return Status() }
+            return Status(awaitsRows: awaitsRows, isWarming: true, hasWaitingCalls: !warming.calls.isEmpty)
+        }
+        let status = Status(
+            isOpen: true, awaitsRows: open.rowsAskedAt != nil, devicesCount: open.series.devicesCount,
+            seriesCount: open.series.count)
         state = .open(open)
         return status
     }

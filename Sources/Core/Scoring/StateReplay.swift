@@ -4,32 +4,33 @@ package import Telemetry
 
 /// Saves a state seldom, and gets it back from the stored readings since (docs/develop/decisions/0084).
 package enum StateReplay {
-    /// The devices of a slot whose saving can wait, and those of them that have reported since the last call.
+    /// Divides the changed devices of a slot into those that must be saved now, and those that can wait.
     package struct Waiting: Sendable {
-        package var devices: Set<DeviceID> = []
-        package var heard: Set<DeviceID> = []
-        /// The number of readings that a replay of these devices would take.
+        package var due: Set<DeviceID> = []
+        /// The waiting devices that have reported since the last call.
+        package var heard: [DeviceID] = []
+        /// The number of readings that a replay of the waiting devices would take.
         package var readingsCount = 0
-
-        package init() {}
     }
 
     /// A device's series are saved together, because they judge each other. One that has gone quiet is saved long before
     /// it counts as silent, and so before anybody can retire it.
     package static func takeWaiting(in slot: inout SlotCore, now: Moment) -> Waiting {
-        var (waiting, due) = (Waiting(), Set<DeviceID>())
+        var waiting = Waiting()
         guard var open = slot.takeOpen() else { return waiting }
-        let changed = open.series.indices.filter { open.series[at: $0]?.isChanged == true }
-        for number in changed where open.series[at: number].map({ mayWait($0, now) }) != true {
-            due.insert(open.series.series(at: number).device)
-        }
-        for number in changed {
-            let device = open.series.series(at: number).device
-            guard !due.contains(device) else { continue }
-            waiting.devices.insert(device)
-            waiting.readingsCount += open.series[at: number]?.unsaved.trailCount ?? 0
-            if open.series[at: number]?.isHeard == true { waiting.heard.insert(device) }
-            open.series[at: number]?.isHeard = false
+        for chain in open.series.chains {
+            var (due, heard): (Int?, Int?)
+            for number in chain where open.series[at: number]?.mustBeSaved(now) == true { due = number }
+            if let due {
+                waiting.due.insert(open.series.series(at: due).device)
+                continue
+            }
+            for number in chain {
+                guard let trail = open.series[at: number]?.takeTrail() else { continue }
+                waiting.readingsCount += trail.count
+                if trail.isHeard { heard = number }
+            }
+            if let heard { waiting.heard.append(open.series.series(at: heard).device) }
         }
         slot.state = .open(open)
         return waiting
@@ -58,11 +59,6 @@ package enum StateReplay {
         (vigil.afterImport, vigil.clockLead) = (nil, ClockLead())
         if !vigil.rechecks.contains(where: \.isBeforeStep) { vigil.rechecks = [] }
         return vigil != Vigil()
-    }
-
-    private static func mayWait(_ state: SeriesState, _ now: Moment) -> Bool {
-        state.unsaved.mayWait(interval: state.rhythm.usualInterval) && mayStandIn(after: state)
-            && now.microseconds(since: state.heardAt) < min(state.silentAfter / 2, RowTrail.lengthMax)
     }
 
     /// The rows that their owner would have saved after the last readings of their trails. Those gave no fault and ended no
@@ -130,5 +126,19 @@ package enum StateReplay {
             row.isHeard = false
             return row
         }
+    }
+}
+
+extension SeriesState {
+    /// It changes nothing, but a call that is not `mutating` would copy the state.
+    @inline(never) fileprivate mutating func mustBeSaved(_ now: Moment) -> Bool {
+        guard isChanged else { return false }
+        return !unsaved.mayWait(interval: rhythm.usualInterval) || !StateReplay.mayStandIn(after: self)
+            || now.microseconds(since: heardAt) >= min(silentAfter / 2, RowTrail.lengthMax)
+    }
+
+    /// - Returns: The number of unsaved readings, and whether one has come since the last call; nil if nothing has changed.
+    fileprivate mutating func takeTrail() -> (count: Int, isHeard: Bool)? {
+        isChanged ? (unsaved.trailCount, exchange(&isHeard, with: false)) : nil
     }
 }

@@ -45,7 +45,12 @@ package struct CueRounds {
     static func take(_ call: ScoreCall, on owner: isolated Scoring) {
         guard !owner.cues.isIdle else { return }
         owner.cues.take(call, &owner.models, now: owner.clock.moment) { owner.slot(of: $0) }
-        owner.cues.wake(&owner.slots, owner.models, at: owner.clock.instant)
+        Self.wake(on: owner)
+    }
+
+    private static func wake(on owner: isolated Scoring) {
+        guard owner.cues.hasChanges else { return }
+        owner.slots.changeAll { owner.cues.wake(&$0, owner.models, at: owner.clock.instant) }
     }
 
     private mutating func make(on owner: isolated Scoring, among peers: Peers) async {
@@ -53,13 +58,13 @@ package struct CueRounds {
         let (now, wall) = (owner.clock.moment, owner.clock.instant)
         let (awaited, isWarming) = (owner.models.limits.situation.awaited, owner.isWarming)
         let every = awaited.isEmpty ? Self.roundsPerSurvey : 1
-        for number in stride(from: roundsCount % every, to: owner.slots.count, by: every) {
+        for number in stride(from: roundsCount % every, to: Slot.count, by: every) {
             owner.cues.survey(owner.slots[number], &owner.models, now: now, at: wall)
         }
         owner.cues.expire(&owner.models, now: now, at: wall)
         await ask(peers, on: owner)
         await Self.readStored(on: owner)
-        owner.cues.wake(&owner.slots, owner.models, at: owner.clock.instant)
+        Self.wake(on: owner)
         let isBusy = isWarming || (owner.cues.hasUnread && owner.store.isReachable)
         waited = awaited.reduce(into: [:]) { $0[$1.key] = waited[$1.key, default: 0] + 1 }
         for (circumstance, count) in waited

@@ -45,7 +45,8 @@ package struct MissedSearch {
         try? await Self.readBackdated(on: owner)
         try? await readSpans(on: owner)
         var spent: Int64 = 0
-        for page in roll.due(among: owner.slots, isRound: isRound, now: owner.clock.moment) where Self.mayAsk(owner) {
+        let pages = roll.due(among: owner.slots.all, isRound: isRound, now: owner.clock.moment)
+        for page in pages where Self.mayAsk(owner) {
             let begin = owner.clock.moment
             guard let listed = try? await owner.store.series(in: page) else { continue }
             let places = Dictionary(grouping: listed.indices) { Slot(of: listed[$0].series.device) }

@@ -22,7 +22,7 @@ extension Scoring {
                 slots[index].series.map { ($0, !slots[index].awaitsRows) }
             }
         }
-        let asked = call.query.slots?.map { slots[Int($0.number)] } ?? slots
+        let asked = call.query.slots?.map { slots[Int($0.number)] } ?? slots.all
         let rows = builder.rows(from: asked.lazy.compactMap(\.series))
         return LatestReply(
             devices: rows.devices,
@@ -48,7 +48,8 @@ extension Scoring {
     }
 
     package distributed func forecasts(_ call: ForecastCall) async throws -> ForecastReply {
-        let rest = slots.flatMap(\.forecasts).dropFirst(call.page * ForecastReply.countMax)
+        let held = slots.indices.filter { slots.status(of: $0).seriesCount > 0 }
+        let rest = held.flatMap { slots[$0].forecasts }.dropFirst(call.page * ForecastReply.countMax)
         return ForecastReply(Array(rest.prefix(ForecastReply.countMax)))
     }
 
@@ -117,9 +118,11 @@ extension Scoring {
         }
     }
 
-    package var devicesCount: Int { slots.indices.reduce(0) { $0 + slots[$1].status().devicesCount } }
-    package distributed func tally() async throws -> SeriesTally { SeriesTally(slots.map { $0.series?.count ?? 0 }) }
+    package var devicesCount: Int { slots.indices.reduce(0) { $0 + slots.status(of: $1).devicesCount } }
+    package distributed func tally() async throws -> SeriesTally {
+        SeriesTally(slots.indices.map { slots.status(of: $0).seriesCount })
+    }
 
     /// Whether any slot still holds state to hand over.
-    package var hasStates: Bool { slots.contains { $0.series?.isEmpty == false } }
+    package var hasStates: Bool { slots.indices.contains { slots.status(of: $0).seriesCount > 0 } }
 }

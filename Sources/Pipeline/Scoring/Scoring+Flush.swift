@@ -17,9 +17,11 @@ extension Scoring {
     /// - Returns: false if some could not be stored.
     package func settle(steadyWithin: Int64? = nil) async -> Bool {
         // A flush in progress has already taken its rows; they are stored by the time it ends.
-        var left = slots.count
+        var left = Slot.count
         for _ in 0..<Self.settleFlushesMax where left > 0 {
-            guard let count = await flushOnce(steadyWithin.map { .activity(steadyWithin: $0) } ?? .all) else { return false }
+            guard let count = await flushOnce(steadyWithin.map { .activity(steadyWithin: $0) } ?? .all) else {
+                return false
+            }
             left -= count
         }
         return left <= 0

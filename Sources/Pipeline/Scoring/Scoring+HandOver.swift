@@ -30,7 +30,9 @@ extension Scoring {
     package func adopt(_ ring: Ring, as me: Owner) {
         let change = RingChange(to: ring, from: handOver.ring, by: me)
         handOver.ring = ring
-        for slot in slots.map(\.slot) { for effect in handle(change.event(for: slot), in: slot) { perform(effect) } }
+        for slot in slots.all.map(\.slot) {
+            for effect in handle(change.event(for: slot), in: slot) { perform(effect) }
+        }
     }
 
     func order(pull slot: Slot, from owner: Owner) {

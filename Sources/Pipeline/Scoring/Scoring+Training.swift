@@ -52,7 +52,7 @@ extension Scoring {
     /// Waits for the stored states and for other owners' first models, unless the store fails.
     func prepare(forHistory call: ScoreCall) async throws(ScoringError) {
         for part in call.parts {
-            while !loading.isStuck, slots[Int(part.slot.number)].status().awaitsRows { try await pause() }
+            while !loading.isStuck, slots.status(of: Int(part.slot.number)).awaitsRows { try await pause() }
         }
         guard handOver.ring?.owners.count != 1, call.series.contains(where: { models.model(for: $0.metric) == nil })
         else { return }

@@ -53,17 +53,17 @@ extension Scoring {
     }
 
     var isWarming: Bool {
-        slots.contains { if case .warming = $0.state { true } else { false } }
+        slots.indices.contains { slots.status(of: $0).isWarming }
     }
 
     /// Checks the deadlines of slots, and detects silences. Visits every slot while a caller waits for one that warms up.
     package func tick() {
         let (now, names) = (clock.moment, names)
         let isUrgent = (!pending.isEmpty || !openWaiters.isEmpty) && isWarming
-        for index in rota.turn(now, isUrgent: isUrgent) where !CalmSlot.passes(&slots[index], now, under: names) {
-            let before = slots[index].status()
+        for index in slots.due(among: rota.turn(now, isUrgent: isUrgent), now, under: names) {
+            let before = slots.status(of: index)
             guard StateLoading.tick(index, isLoading: before.awaitsRows && !before.isOpen, on: self) else { continue }
-            if slots[index].status() != before { noteChange(in: index) }
+            if slots.status(of: index) != before { noteChange(in: index) }
             noticeSilences(in: index)
             noticeFaults(in: index)
         }

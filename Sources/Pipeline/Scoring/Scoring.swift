@@ -15,7 +15,7 @@ package import Transport
 package distributed actor Scoring {
     package typealias ActorSystem = ClusterActorSystem
 
-    var slots: [SlotCore]
+    var slots = SlotTable()
     package var models: ModelRegistry
     let store: any ReadingStore & SilenceStore & FaultStore & ModelStore
     let clock: SystemClock
@@ -85,7 +85,6 @@ package distributed actor Scoring {
         self.store = store
         self.clock = clock
         self.logger = logger
-        slots = (0..<UInt16(Slot.count)).map { SlotCore(slot: Slot($0)) }
         models = ModelRegistry()
         models.clock = wallClock
         models.acceptAfter = acceptAfter?.microseconds
@@ -110,8 +109,9 @@ package distributed actor Scoring {
         ticketsCount &+= 1
         let ticket = SlotCore.Ticket(ticketsCount)
         defer { pending[ticket] = nil }
-        var verdicts = VerdictBatch()
+        var verdicts = VerdictBatch(reserving: call.count)
         var judged: [ScoreCall.Part] = []
+        judged.reserveCapacity(call.parts.count)
         var isPending = false
         var places = call.parts.indices  // A slice of the parts crashes the optimiser of Swift 6.3.
         var (rest, now): (ScoreCall.Part?, Moment) = (nil, clock.moment)

@@ -36,7 +36,7 @@ package struct StateLoading {
         let now = owner.clock.moment
         if isLoading, owner.loading.progress.isMoving(now) { return false }
         for effect in owner.slots[index].handle(.tick, now: now, models: &owner.models) { owner.perform(effect) }
-        let hasGivenUp = isLoading && owner.slots[index].status().isOpen
+        let hasGivenUp = isLoading && owner.slots.status(of: index).isOpen
         if hasGivenUp, !exchange(&owner.loading.isOverdue, with: true), !owner.loading.isStuck {
             owner.logger.warning("device states start empty because the store is slow; still loading them")
         }
@@ -54,7 +54,7 @@ package struct StateLoading {
             while true {
                 portions.add(exchange(&owner.loading.wanted, with: []).subtracting(open))
                 while count < portionsAtOnce,
-                    let slots = portions.take(first: { owner.slots[$0].status().hasWaitingCalls })
+                    let slots = portions.take(first: { owner.slots.status(of: $0).hasWaitingCalls })
                 {
                     open.formUnion(slots)
                     count += 1

@@ -51,7 +51,7 @@ package struct StateSaving {
         await owner.tellSilences()
         await owner.tellFaults()
         await owner.tellShadows()
-        let statuses = owner.slots.indices.map { owner.slots[$0].status() }
+        let statuses = owner.slots.indices.map { owner.slots.status(of: $0) }
         // A slot that opened without its rows must read them before its own replace them.
         let blind = statuses.indices.filter { statuses[$0].isOpen && statuses[$0].awaitsRows }
         if !blind.isEmpty, owner.store.isReachable {
@@ -59,7 +59,7 @@ package struct StateSaving {
             await StateLoading.run(on: owner)
         }
         let filled = statuses.map { $0.devicesCount > 0 }
-        let count = filled.indices.reduce(0) { $0 + (filled[$1] ? owner.slots[$1].series?.count ?? 0 : 0) }
+        let count = statuses.reduce(0) { $0 + $1.seriesCount }
         owner.saving.seriesCount = count * Slot.count / max(sampledSlotsMin, statuses.count(where: \.isOpen))
         owner.silences.makeRoom(forSeries: count)
         let isSpared = count <= (owner.store as? any SparingStore)?.sparedSeriesMax ?? 0
@@ -74,23 +74,23 @@ package struct StateSaving {
         -> Int?
     {
         let due = owner.saving.budget.takeDue(totalMax: RowTrail.totalMax)
-        var (slotsCount, room, heard) = (0, Scoring.flushRowsMax, Set<DeviceID>())
+        var (slotsCount, room, heard) = (0, Scoring.flushRowsMax, [DeviceID]())
         while slotsCount < filled.count, room > 0 {
             var rows: [LatestRow] = []
             while slotsCount < filled.count, rows.count < partRows {
                 let (left, index) = (room - rows.count, owner.saving.nextSlot)
-                var waiting = StateReplay.Waiting()
+                var waiting: StateReplay.Waiting?
                 if filled[index] {
                     if isSpared, extent != .all, !due.contains(index) {
                         waiting = StateReplay.takeWaiting(in: &owner.slots[index], now: owner.clock.moment)
                     }
-                    heard.formUnion(waiting.heard)
+                    heard += waiting?.heard ?? []
                     rows += owner.slots[index].takeChanged(
                         atMost: left,
                         maySkip: extent == .due && !due.contains(index) && Scoring.flushRowsMax - left >= rowsUsual,
-                        but: waiting.devices)
+                        of: waiting?.due)
                 }
-                owner.saving.budget.note(waiting.readingsCount, in: index)
+                owner.saving.budget.note(waiting?.readingsCount ?? 0, in: index)
                 // The current slot may have more changes.
                 guard rows.count < room else { break }
                 slotsCount += 1
@@ -110,9 +110,9 @@ package struct StateSaving {
     }
 
     /// - Returns: false if the store is unavailable.
-    private static func hear(_ devices: Set<DeviceID>, _ extent: Extent, on owner: isolated Scoring) async -> Bool {
+    private static func hear(_ devices: [DeviceID], _ extent: Extent, on owner: isolated Scoring) async -> Bool {
         guard let store = owner.store as? any SparingStore else { return true }
-        if (try? await store.hear(devices.sorted(), extent.heardNeed)) != nil { return true }
+        if (try? await store.hear(devices, extent.heardNeed)) != nil { return true }
         for (slot, own) in Dictionary(grouping: devices, by: Slot.init(of:)) {
             StateReplay.putBack(Set(own), in: &owner.slots[Int(slot.number)])
         }

@@ -63,7 +63,7 @@ struct StateReplayTests {
 
         mutating func flush() {
             let waiting = StateReplay.takeWaiting(in: &bench.core, now: bench.now)
-            let taken = bench.core.takeChanged(atMost: .max, but: waiting.devices)
+            let taken = bench.core.takeChanged(atMost: .max, of: waiting.due)
             for row in taken { rows[row.series] = row }
             if !taken.isEmpty { saves.append(round) }
             if !waiting.heard.isEmpty || taken.contains(where: \.isHeard) { heardCount += 1 }

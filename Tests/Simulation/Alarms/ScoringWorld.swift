@@ -160,8 +160,8 @@ package class ScoringWorld: AlarmWorld {
         if owner?.silences.isEmpty == false || owner?.silenceEnds.isEmpty == false { tellSilences() }
         guard age.isMultiple(of: Self.flushEvery) else { return }
         if owner?.slot.awaitsRows == true { warm() }
-        let waiting = savesSeldom ? owner?.waiting(now: moment) : nil
-        let rows = owner?.slot.takeChanged(atMost: .max, but: waiting ?? []) ?? []
+        let due = savesSeldom ? owner?.dueDevices(now: moment) : nil
+        let rows = owner?.slot.takeChanged(atMost: .max, of: due) ?? []
         let unknown = store.flush(rows)
         if !unknown.isEmpty { owner?.slot.markChanged(unknown) }
     }

@@ -69,7 +69,7 @@ struct VirtualOwner {
         (slot, limits.situation) = (slots[0], models.limits.situation)
     }
 
-    mutating func waiting(now: Moment) -> Set<DeviceID> { StateReplay.takeWaiting(in: &slot, now: now).devices }
+    mutating func dueDevices(now: Moment) -> Set<DeviceID> { StateReplay.takeWaiting(in: &slot, now: now).due }
 
     func conditions(of series: [Series], _ names: NameCatalogue, at wall: Instant) -> SeriesConditions {
         SeriesConditions(of: series, names, at: wall) { _ in slot }
