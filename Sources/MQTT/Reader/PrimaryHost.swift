@@ -10,7 +10,7 @@ struct PrimaryHost: Sendable {
     private let address: BrokerAddress
     private let clientID: String
     private var session: MQTTSession?
-    private var link: BrokerLink?
+    private var link = SessionLink()
     /// The birth and the will of one turn have the same time, by which edge nodes know the will of an earlier one.
     private var birth: Publication?
     private var wasReading = false
@@ -51,12 +51,7 @@ struct PrimaryHost: Sendable {
     mutating func handle(_ event: SessionEvent, _ now: Moment) {
         for effect in session?.handle(event, at: now) ?? [] {
             switch effect {
-            case .connect(let number):
-                link = BrokerLink(number, to: address, report: report)
-                link?.open()
-            case .send(_, let packets, let version): link?.send(packets.flatMap { $0.bytes(version) })
-            case .read: link?.readMore()
-            case .close(let number): if link?.number == number { link.take()?.close() }
+            case .connect, .send, .read, .close: link.perform(effect, at: address, report: report)
             case .began: report(.publish([birth].compactMap(\.self)))
             case .ingest(let messages):
                 // The specification has a host contradict every word of its death.
@@ -69,5 +64,5 @@ struct PrimaryHost: Sendable {
         }
     }
 
-    func close() { link?.close() }
+    func close() { link.close() }
 }

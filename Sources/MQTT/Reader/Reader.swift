@@ -25,7 +25,7 @@ actor Reader {
     var logger: Logger
 
     var session: MQTTSession
-    private var link: BrokerLink?
+    private var link = SessionLink()
     /// Holds few events, because the link reads only on demand and one batch is in progress at a time.
     private let events = AsyncStream.makeStream(of: SessionEvent.self)
     /// Since when this node has had the duty to read.
@@ -106,7 +106,7 @@ actor Reader {
             await group.next()
             group.cancelAll()
         }
-        link?.close()
+        link.close()
         primaryHost?.close()
         status.version = nil
         metrics.export(status)
@@ -155,14 +155,8 @@ actor Reader {
     func handle(_ event: SessionEvent) {
         for effect in session.handle(event, at: clock.moment) {
             switch effect {
-            case .connect(let number):
-                link = BrokerLink(number, to: settings.address) { [input = events.continuation] in
-                    input.yield($0)
-                }
-                link?.open()
-            case .send(_, let packets, let version): link?.send(packets.flatMap { $0.bytes(version) })
-            case .read: link?.readMore()
-            case .close(let number): if link?.number == number { link.take()?.close() }
+            case .connect, .send, .read, .close:
+                link.perform(effect, at: settings.address) { [input = events.continuation] in input.yield($0) }
             case .ingest(let messages): ingest(messages)
             case .retry: retry()
             case .began(let version, let hasSession): noteBeginning(version, hasSession: hasSession)
