@@ -75,13 +75,13 @@ extension SQLDialect {
         (table, column, "ALTER TABLE \(table) ADD COLUMN \(column) bigint NOT NULL DEFAULT 0;")
     }
 
-    /// The additions that both stores need for late faults.
+    /// The additions that both stores need for late faults and silences.
     package var lateColumns: [(table: String, column: String, script: String)] {
         [
             addition(ofTime: "other_since", to: "faults"), addition(ofTime: "deferred_start", to: "alerts"),
             addition(ofTime: "proven_end", to: "faults"), addition(ofCount: "corrections", to: "alerts"),
             addition(ofCount: "corrections", to: "incident_members"), addition(ofCount: "horizon", to: "checkpoints"),
-            addition(ofCount: "is_scored", to: "unscored_spans"),
+            addition(ofCount: "is_scored", to: "unscored_spans"), addition(ofTime: "heard", to: "silences"),
         ]
     }
 }

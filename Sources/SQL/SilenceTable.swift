@@ -27,12 +27,13 @@ package enum SilenceTable {
 
     package static let columns = """
         devices.name, series.metric, silences.start, silences.noticed, silences.ended, silences.value,
-            silences.usual_interval, silences.cause
+            silences.usual_interval, silences.cause, silences.heard
         """
 
     package static func row(_ row: some SQLRow) -> Silence {
         Silence(
             series: row.series(0, 1), start: row.time(2), noticed: row.time(3), end: row.timeIfAny(4),
-            value: row.double(5), usualInterval: row.int64(6), cause: row.enumeration(7) ?? .pause)
+            value: row.double(5), usualInterval: row.int64(6), cause: row.enumeration(7) ?? .pause,
+            heard: row.timeIfAny(8))
     }
 }

@@ -266,7 +266,7 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
                     guard one.start == end.start, one.end ?? one.start == one.start else { return one }
                     return Silence(
                         series: one.series, start: one.start, noticed: one.noticed, end: end.end, value: one.value,
-                        usualInterval: one.usualInterval, cause: one.cause)
+                        usualInterval: one.usualInterval, cause: one.cause, heard: one.heard)
                 }
             }
             return silences.map(\.series).filter { !known.contains($0) }

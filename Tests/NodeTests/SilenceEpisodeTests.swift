@@ -54,6 +54,17 @@ struct SilenceEpisodeTests {
         #expect(episode.reason == "nothing heard for \(length)\(rhythm)")
     }
 
+    /// The device's clock is two hours behind. A node's clock without a date says nothing.
+    @Test(
+        arguments: [(1_800_000_000, "11 min"), (1_800_000_590, "2 min 15 s"), (50, "2 min 15 s")] as [(Int64, String)])
+    func aSilenceThatIsNoticedLateCountsFromItsLastReceipt(heard: Int64, length: String) {
+        let silence = Silence(
+            series: Self.series, start: Self.instant(1_799_992_800), noticed: Self.instant(1_800_000_600), end: nil,
+            value: 7, usualInterval: 25_000_000, heard: Self.instant(heard))
+        let episode = AnomalyEpisode(silence, at: Self.instant(1_800_000_660))
+        #expect(episode.reason.hasPrefix("nothing heard for \(length):"))
+    }
+
     @Test func aStoreMaySayAnything() {
         for microseconds in [.min, -1, 0, .max] as [Int64] {
             let silence = Silence(

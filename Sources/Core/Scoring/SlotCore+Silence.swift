@@ -114,7 +114,7 @@ struct DeviceActivity {
     func silence(noticed: Instant, cause: Silence.Cause) -> Silence {
         Silence(
             series: series, start: time, noticed: noticed, end: nil, value: value, usualInterval: usualInterval,
-            cause: cause)
+            cause: cause, heard: instant)
     }
 }
 

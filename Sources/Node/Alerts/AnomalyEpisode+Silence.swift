@@ -40,10 +40,13 @@ extension AnomalyEpisode {
     }
 
     /// The duration in microseconds: by the device's clock if the silence has ended, otherwise by the nodes' clocks. It
-    /// had lasted `line` when detected, regardless of skew between those clocks.
+    /// had lasted at least `line` when detected, regardless of skew between those clocks.
     private static func length(of silence: Silence, _ line: Int64, at now: Instant) -> Int64 {
         if let end = silence.end { return max(line, end.microseconds(since: silence.start)) }
-        let (sum, overflow) = line.addingReportingOverflow(max(0, now.microseconds(since: silence.noticed)))
+        // After a restart, an owner waits for devices to return before it notices anything.
+        let heard = silence.heard.flatMap { silence.cause == .pause && $0 >= LogClock.datedFrom ? $0 : nil }
+        let waited = max(line, heard.map(silence.noticed.microseconds(since:)) ?? 0)
+        let (sum, overflow) = waited.addingReportingOverflow(max(0, now.microseconds(since: silence.noticed)))
         return overflow ? .max : sum
     }
 }

@@ -27,6 +27,8 @@ package struct Silence: Hashable, Sendable {
     package let series: Series
     /// The device's timestamp of the last reading before the silence. With the series, it identifies the silence.
     package let start: Instant
+    /// When a node received that reading; nil if an owner of 0.3 or earlier has stored the silence.
+    package let heard: Instant?
     /// When the owner detected the silence.
     package let noticed: Instant
     /// The time of the first reading after the silence; nil while it is ongoing.
@@ -39,9 +41,10 @@ package struct Silence: Hashable, Sendable {
 
     package init(
         series: Series, start: Instant, noticed: Instant, end: Instant?, value: Double, usualInterval: Int64,
-        cause: Cause = .pause
+        cause: Cause = .pause, heard: Instant? = nil
     ) {
         self.cause = cause
+        self.heard = heard
         self.series = series
         self.start = start
         self.noticed = noticed

@@ -22,6 +22,7 @@ extension Writer {
                 try insert.bind(one.value, 4)
                 try insert.bind(one.usualInterval, 5)
                 try insert.bind(Int64(one.cause.rawValue), 6)
+                try insert.bind(orNull: one.heard?.microseconds, 7)
                 try insert.run()
             }
             // Include the ends of silences that are already over. If one has several ends, the earliest wins.
@@ -44,8 +45,9 @@ extension Writer {
 /// The table `silences`.
 enum SQLiteSilences {
     static let insert = """
-        INSERT INTO silences (series, start, noticed, value, usual_interval, cause) VALUES (?, ?, ?, ?, ?, ?)
-        ON CONFLICT (series, start) DO UPDATE SET ended = NULL, noticed = excluded.noticed WHERE ended = start
+        INSERT INTO silences (series, start, noticed, value, usual_interval, cause, heard) VALUES (?, ?, ?, ?, ?, ?, ?)
+        ON CONFLICT (series, start) DO UPDATE SET ended = NULL, noticed = excluded.noticed, heard = excluded.heard
+        WHERE ended = start
         """
     static let finish =
         "UPDATE silences SET ended = ? WHERE series = ? AND start = ? AND coalesce(ended, start) = start"

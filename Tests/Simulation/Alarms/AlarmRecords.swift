@@ -71,7 +71,7 @@ struct AlarmRecords {
             where old.series == end.series && old.start == end.start && old.end ?? old.start == old.start {
                 silences[index] = Silence(
                     series: old.series, start: old.start, noticed: old.noticed, end: end.end, value: old.value,
-                    usualInterval: old.usualInterval, cause: old.cause)
+                    usualInterval: old.usualInterval, cause: old.cause, heard: old.heard)
             }
         }
         return begun.filter { readings[$0.series] == nil }

@@ -14,7 +14,7 @@ extension ConformanceCase {
     private static func silence(_ series: Series, _ start: Int64, _ end: Int64? = nil, value: Double = 1) -> Silence {
         Silence(
             series: series, start: Make.time(start), noticed: Make.time(start + 5), end: end.map(Make.time),
-            value: value, usualInterval: 1_000_000)
+            value: value, usualInterval: 1_000_000, heard: start.isMultiple(of: 20) ? nil : Make.time(start + 1))
     }
 
     private static func all(_ store: any Store) async throws -> [Silence] {

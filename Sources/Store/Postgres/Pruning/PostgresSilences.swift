@@ -36,20 +36,21 @@ enum PostgresSilences {
     private static func begin(_ silences: [Silence]) -> Link.Statement {
         .init(
             """
-            INSERT INTO silences (series, start, noticed, value, usual_interval, cause)
+            INSERT INTO silences (series, start, noticed, value, usual_interval, cause, heard)
             SELECT DISTINCT ON (series.id, given.start) series.id, given.start, given.noticed, given.value,
-                given.usual_interval, given.cause
-            FROM unnest($1, $2, $3, $4, $5, $6, $7)
-                AS given (device, metric, start, noticed, value, usual_interval, cause)
+                given.usual_interval, given.cause, CASE WHEN given.has_heard THEN given.heard END
+            FROM unnest($1, $2, $3, $4, $5, $6, $7, $8, $9)
+                AS given (device, metric, start, noticed, value, usual_interval, cause, has_heard, heard)
             JOIN devices ON devices.name = given.device
             JOIN series ON series.device = devices.id AND series.metric = given.metric
             ORDER BY series.id, given.start
-            ON CONFLICT (series, start) DO UPDATE SET ended = NULL, noticed = excluded.noticed
+            ON CONFLICT (series, start) DO UPDATE SET ended = NULL, noticed = excluded.noticed, heard = excluded.heard
             WHERE silences.ended = silences.start
             """,
             NameDirectory.names(silences.map(\.series)) + [
                 .times(silences.map(\.start)), .times(silences.map(\.noticed)), .doubles(silences.map(\.value)),
                 .int64s(silences.map(\.usualInterval)), .int64s(silences.map { Int64($0.cause.rawValue) }),
+                .bools(silences.map { $0.heard != nil }), .times(silences.map { $0.heard ?? .epoch }),
             ])
     }
 
