@@ -92,9 +92,9 @@ import Testing
             "Handlers": 2_513,
             "IngestCore": 1_396,
             "MembershipCore": 820,
-            "Scoring": 919,
+            "Scoring": 917,
             "SeriesState": 863,
-            "SlotCore": 900,
+            "SlotCore": 893,
             "World": 1_512,
         ])
 

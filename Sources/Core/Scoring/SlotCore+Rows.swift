@@ -33,7 +33,7 @@ extension SlotCore {
     }
 
     /// Adds the expected range of the series' next reading and the end of its learning, if `reading` is still its newest.
-    /// Like `status`, it changes nothing.
+    /// It changes nothing, but a call that is not `mutating` would copy the slot out of its array.
     package mutating func complete(_ reading: inout LiveReading, _ models: inout ModelRegistry) {
         guard var open = takeOpen() else { return }
         open.series[reading.series]?.complete(&reading, &models)

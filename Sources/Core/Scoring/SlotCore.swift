@@ -197,30 +197,6 @@ package struct SlotCore: Hashable, Sendable {
         return open.series
     }
 
-    /// What a driver asks of all slots again and again.
-    package struct Status: Hashable, Sendable {
-        package var isOpen = false
-        package var awaitsRows = false
-        package var isWarming = false
-        package var hasWaitingCalls = false
-        /// Both are 0 while the slot is not open.
-        package var devicesCount = 0
-        package var seriesCount = 0
-    }
-
-    /// It changes nothing, but a call that is not `mutating` would copy the slot out of its array.
-    package mutating func status() -> Status {
-        guard let open = takeOpen() else {
-            guard case .warming(let warming) = state else { return Status() }
-            return Status(awaitsRows: awaitsRows, isWarming: true, hasWaitingCalls: !warming.calls.isEmpty)
-        }
-        let status = Status(
-            isOpen: true, awaitsRows: open.rowsAskedAt != nil, devicesCount: open.series.devicesCount,
-            seriesCount: open.series.count)
-        state = .open(open)
-        return status
-    }
-
     /// The device's metrics sorted by name, or none if the slot is not open.
     package func metrics(of device: DeviceID) -> [Metric] { series?.metrics(of: device).sorted() ?? [] }
 

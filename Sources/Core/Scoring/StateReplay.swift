@@ -20,15 +20,16 @@ package enum StateReplay {
         guard var open = slot.takeOpen() else { return waiting }
         for chain in open.series.chains {
             var (due, heard): (Int?, Int?)
-            for number in chain where open.series[at: number]?.mustBeSaved(now) == true { due = number }
+            for number in chain where mustBeSaved(&open.series[at: number], now) { due = number }
             if let due {
                 waiting.due.insert(open.series.series(at: due).device)
                 continue
             }
-            for number in chain {
-                guard let trail = open.series[at: number]?.takeTrail() else { continue }
-                waiting.readingsCount += trail.count
-                if trail.isHeard { heard = number }
+            for number in chain where open.series[at: number]?.isChanged == true {
+                waiting.readingsCount += open.series[at: number]?.unsaved.trailCount ?? 0
+                guard open.series[at: number]?.isHeard == true else { continue }
+                open.series[at: number]?.isHeard = false
+                heard = number
             }
             if let heard { waiting.heard.append(open.series.series(at: heard).device) }
         }
@@ -59,6 +60,16 @@ package enum StateReplay {
         (vigil.afterImport, vigil.clockLead) = (nil, ClockLead())
         if !vigil.rechecks.contains(where: \.isBeforeStep) { vigil.rechecks = [] }
         return vigil != Vigil()
+    }
+
+    /// - Parameter place: Unchanged. Passing the state by value would copy it.
+    private static func mustBeSaved(_ place: inout SeriesState?, _ now: Moment) -> Bool {
+        guard place?.isChanged == true, let state = place.take() else { return false }
+        let mayWait =
+            state.unsaved.mayWait(interval: state.rhythm.usualInterval) && mayStandIn(after: state)
+            && now.microseconds(since: state.heardAt) < min(state.silentAfter / 2, RowTrail.lengthMax)
+        place = state
+        return !mayWait
     }
 
     /// The rows that their owner would have saved after the last readings of their trails. Those gave no fault and ended no
@@ -126,19 +137,5 @@ package enum StateReplay {
             row.isHeard = false
             return row
         }
-    }
-}
-
-extension SeriesState {
-    /// It changes nothing, but a call that is not `mutating` would copy the state.
-    @inline(never) fileprivate mutating func mustBeSaved(_ now: Moment) -> Bool {
-        guard isChanged else { return false }
-        return !unsaved.mayWait(interval: rhythm.usualInterval) || !StateReplay.mayStandIn(after: self)
-            || now.microseconds(since: heardAt) >= min(silentAfter / 2, RowTrail.lengthMax)
-    }
-
-    /// - Returns: The number of unsaved readings, and whether one has come since the last call; nil if nothing has changed.
-    fileprivate mutating func takeTrail() -> (count: Int, isHeard: Bool)? {
-        isChanged ? (unsaved.trailCount, exchange(&isHeard, with: false)) : nil
     }
 }

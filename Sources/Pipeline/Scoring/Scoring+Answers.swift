@@ -48,8 +48,7 @@ extension Scoring {
     }
 
     package distributed func forecasts(_ call: ForecastCall) async throws -> ForecastReply {
-        let held = slots.indices.filter { slots.status(of: $0).seriesCount > 0 }
-        let rest = held.flatMap { slots[$0].forecasts }.dropFirst(call.page * ForecastReply.countMax)
+        let rest = slots.filled.flatMap { slots[$0].forecasts }.dropFirst(call.page * ForecastReply.countMax)
         return ForecastReply(Array(rest.prefix(ForecastReply.countMax)))
     }
 
@@ -119,10 +118,8 @@ extension Scoring {
     }
 
     package var devicesCount: Int { slots.indices.reduce(0) { $0 + slots.status(of: $1).devicesCount } }
-    package distributed func tally() async throws -> SeriesTally {
-        SeriesTally(slots.indices.map { slots.status(of: $0).seriesCount })
-    }
+    package distributed func tally() async throws -> SeriesTally { SeriesTally(slots.statuses.map(\.seriesCount)) }
 
     /// Whether any slot still holds state to hand over.
-    package var hasStates: Bool { slots.indices.contains { slots.status(of: $0).seriesCount > 0 } }
+    package var hasStates: Bool { !slots.filled.isEmpty }
 }

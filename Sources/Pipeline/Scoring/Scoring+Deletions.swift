@@ -19,7 +19,7 @@ extension Scoring {
         // On the first check and after a hand-over, tombstones may predate the state held here.
         let isNews = deletionsKnown != nil
         let gifts = giftsCount
-        let held = slots.indices.filter { slots.status(of: $0).seriesCount > 0 }.map { Slot(UInt16($0)) }
+        let held = slots.filled.map { Slot(UInt16($0)) }
         let limit = StateLoading.tombstonesMax
         guard let tombstones = try? await store.tombstones(in: held, limit: limit),
             let retired = try? await store.retiredDevices(limit: limit)

@@ -27,13 +27,6 @@ extension Scoring {
         return left <= 0
     }
 
-    /// Stores buffered shadow scores. They only serve to compare models, and a crash loses the buffer.
-    func tellShadows() async {
-        let scores = models.takeShadowScores()
-        guard !scores.isEmpty else { return }
-        do { try await store.keep(scores) } catch { models.putBack(scores) }
-    }
-
     private func flushOnce(_ extent: StateSaving.Extent) async -> Int? {
         while isFlushing { await withCheckedContinuation { flushWaiters.append($0) } }
         isFlushing = true

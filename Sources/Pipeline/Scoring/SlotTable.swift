@@ -6,7 +6,7 @@ import Telemetry
 struct SlotTable {
     private struct Note {
         var calm = CalmSlot()
-        var status: SlotCore.Status?
+        var status: SlotStatus?
 
         mutating func forget() {
             calm.end()
@@ -33,12 +33,17 @@ struct SlotTable {
         change(&all)
     }
 
-    mutating func status(of index: Int) -> SlotCore.Status {
+    mutating func status(of index: Int) -> SlotStatus {
         if let known = notes[index].status { return known }
-        let status = all[index].status()
+        let status = SlotStatus(of: &all[index])
         notes[index].status = status
         return status
     }
+
+    var statuses: [SlotStatus] { mutating get { indices.map { status(of: $0) } } }
+
+    /// The slots that have series.
+    var filled: [Int] { mutating get { indices.filter { status(of: $0).seriesCount > 0 } } }
 
     /// Ticks those slots of a turn that have nothing to do.
     /// - Returns: The others.

@@ -1,4 +1,5 @@
 import Core
+import Detection
 import Distributed
 import Platform
 import Ports
@@ -50,8 +51,8 @@ package struct StateSaving {
         // Silences go first: if a crash loses an end, it is detected again from the old row.
         await owner.tellSilences()
         await owner.tellFaults()
-        await owner.tellShadows()
-        let statuses = owner.slots.indices.map { owner.slots.status(of: $0) }
+        await tellShadows(on: owner)
+        let statuses = owner.slots.statuses
         // A slot that opened without its rows must read them before its own replace them.
         let blind = statuses.indices.filter { statuses[$0].isOpen && statuses[$0].awaitsRows }
         if !blind.isEmpty, owner.store.isReachable {
@@ -67,6 +68,13 @@ package struct StateSaving {
         let flushed = await flush(filled, isSpared && hasNewRules ? .all : extent, isSpared: isSpared, on: owner)
         if flushed == nil, hasNewRules { owner.saving.hasNewRules = true }
         return flushed
+    }
+
+    /// Stores buffered shadow scores. They only serve to compare models, and a crash loses the buffer.
+    private static func tellShadows(on owner: isolated Scoring) async {
+        let scores = owner.models.takeShadowScores()
+        guard !scores.isEmpty else { return }
+        do { try await owner.store.keep(scores) } catch { owner.models.putBack(scores) }
     }
 
     /// - Parameter filled: Whether each slot has devices.

@@ -73,7 +73,7 @@ struct SavingTests {
             }
         }
         bench.handle(.forget(devices[1], at: Instant(microseconds: 2_000_000)))
-        #expect(bench.core.status().devicesCount == devices.count - 1)
+        #expect(SlotStatus(of: &bench.core).devicesCount == devices.count - 1)
         for (index, device) in devices.enumerated() {
             #expect(bench.core.metrics(of: device) == (index == 1 ? [] : Array(metrics[...(index % 3)])))
         }

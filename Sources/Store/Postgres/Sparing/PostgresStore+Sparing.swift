@@ -32,10 +32,8 @@ extension PostgresStore: SparingStore {
     }
 
     package func hear(_ devices: [DeviceID], _ need: HeardNeed) async throws(StoreError) {
-        let now = SystemClock().moment
-        var rest = heard.withLock {
-            $0.due(after: devices.filter { SafeText.isStorable($0.text) }, need, now)
-        }[...]
+        let (now, storable) = (SystemClock().moment, devices.filter { SafeText.isStorable($0.text) })
+        var rest = heard.withLock { $0.due(after: storable, need, now) }[...]
         while case let part = Array(rest.prefix(SQLLimits.flushRowsPerTransaction)), !part.isEmpty {
             try await use(flusher, "noting that \(part.count) devices report") { link throws(Failure) in
                 try PostgresLatest.hear(part, link)
@@ -43,13 +41,7 @@ extension PostgresStore: SparingStore {
             heard.withLock { $0.noteStored(part, now) }
             rest = rest.dropFirst(part.count)
         }
-        guard case .roughly(let time) = need else { return }
-        let (steady, witness) = heard.withLock { ($0.steady(within: time, now), $0.witness) }
-        // Without a new time, the former list of this witness tells the pruner nothing new.
-        guard !steady.isEmpty else { return }
-        try await use(flusher, "noting that \(steady.count) devices report steadily") { link throws(Failure) in
-            try SteadyDevices.vouch(for: steady, as: witness, link)
-        }
+        if case .roughly(let time) = need { try await SteadyDevices.vouch(within: time, now, in: self) }
     }
 
     package func newest(in slots: [Slot]) async throws(StoreError) -> SavedRows {

@@ -1,5 +1,6 @@
 import Ports
 import SQL
+import Synchronization
 import Telemetry
 
 /// Lets an owner tell the pruner with one update that thousands of devices still report (docs/develop/decisions/0086).
@@ -20,6 +21,16 @@ enum SteadyDevices {
 
     /// A witness that has said nothing for so many seconds has ended. Its devices keep the times in their own rows.
     private static let keptSeconds = 86_400
+
+    /// - Parameter now: The one that `HeardDevices.due` had.
+    static func vouch(within time: Int64, _ now: Moment, in store: PostgresStore) async throws(StoreError) {
+        let (steady, witness) = store.heard.withLock { ($0.steady(within: time, now), $0.witness) }
+        // Without a new time, the former list of this witness tells the pruner nothing new.
+        guard !steady.isEmpty else { return }
+        try await store.use(store.flusher, "noting that \(steady.count) devices report steadily") {
+            link throws(Failure) in try vouch(for: steady, as: witness, link)
+        }
+    }
 
     /// Replaces the list of a witness. It sends all names each time, so a store that has stepped back is right again.
     static func vouch(for devices: [DeviceID], as witness: Int64, _ link: Link) throws(Failure) {

@@ -1,0 +1,21 @@
+/// What a driver asks of all slots again and again.
+package struct SlotStatus: Hashable, Sendable {
+    package private(set) var isOpen = false
+    package private(set) var awaitsRows = false
+    package private(set) var isWarming = false
+    package private(set) var hasWaitingCalls = false
+    /// Both are 0 while the slot is not open.
+    package private(set) var devicesCount = 0
+    package private(set) var seriesCount = 0
+
+    /// - Parameter slot: Unchanged. Passing it by value would copy it out of its array.
+    package init(of slot: inout SlotCore) {
+        if let open = slot.takeOpen() {
+            (isOpen, awaitsRows) = (true, open.rowsAskedAt != nil)
+            (devicesCount, seriesCount) = (open.series.devicesCount, open.series.count)
+            slot.state = .open(open)
+        } else if case .warming(let warming) = slot.state {
+            (isWarming, awaitsRows, hasWaitingCalls) = (true, slot.awaitsRows, !warming.calls.isEmpty)
+        }
+    }
+}
