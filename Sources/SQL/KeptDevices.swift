@@ -1,8 +1,8 @@
 package import Ports
 package import Telemetry
 
-/// The column `devices.kept` holds the `last_heard` at which an operator refused the device's removal. The next report
-/// moves `last_heard` past it, so flushes need not know the column.
+/// The column `devices.kept` holds the time at which an operator refused the device's removal. The next report moves
+/// `last_heard` past it, so flushes need not know the column. An earlier report that is written later does not.
 package enum KeptDevices {
     static let kept = "devices.kept >= devices.last_heard"
     package static let notKept = "(devices.kept IS NULL OR devices.kept < devices.last_heard)"
@@ -33,8 +33,9 @@ extension SQLConnection {
         if dialect.locksRows { try run(SQLDialect.keepDeletionsOut, []) }
         var values: [SQLValue] = []
         let places = names.map { values.add(.text($0)) }.joined(separator: ", ")
+        let now = "CASE WHEN last_heard > \(dialect.now) THEN last_heard ELSE \(dialect.now) END"
         let sql = """
-            UPDATE devices SET kept = \(isKept ? "last_heard" : "NULL") WHERE id IN (
+            UPDATE devices SET kept = \(isKept ? now : "NULL") WHERE id IN (
                 SELECT id FROM devices WHERE name IN (\(places)) AND \(isKept ? KeptDevices.notKept : KeptDevices.kept)
                 ORDER BY id \(dialect.forUpdate))
             RETURNING name
