@@ -20,7 +20,7 @@ package protocol SparingStore: Sendable {
 package enum HeardNeed: Hashable, Sendable {
     /// A later write may do it.
     case later
-    /// At once, but a device that has reported within so many microseconds may count as heard just now.
+    /// At once, but a device that has reported within so many microseconds may seem that old.
     case roughly(within: Int64)
     case exactly
 }

@@ -174,9 +174,23 @@ struct LatestViewTests {
         #expect(try setting.run("SELECT last_heard < now() - interval '30 minutes' FROM devices") == "t")
         let witness = store.heard.withLock { $0.witness }
         try await store.use(store.flusher, "vouching") { link throws(Failure) in
-            try SteadyDevices.vouch(for: [DeviceID(unchecked: "another")], as: witness, link)
+            try SteadyDevices.vouch(for: [DeviceID(unchecked: "another")], heardWithin: 0, as: witness, link)
         }
         #expect(try await silent() == [device])
+        await store.close()
+    }
+
+    @Test func onlyALaterReportEndsARefusal() async throws {
+        let setting = try await Setting()
+        let (store, device) = (setting.store, Self.series.device)
+        try setting.run("UPDATE devices SET last_heard = now() - interval '2 hours'")
+        #expect(try await store.setKept(true, [device], by: "Ada") == [device])
+        for (age, kept) in [(3_600_000_000, [device]), (0, [])] as [(Int64, [DeviceID])] {
+            try await store.use(store.flusher, "hearing") { link throws(Failure) in
+                try PostgresLatest.hear([(device, age)], link)
+            }
+            #expect(try await store.keptDevices(limit: 9) == kept)
+        }
         await store.close()
     }
 
@@ -220,17 +234,32 @@ struct SparingPlanTests {
 
     @Test func onlyADeviceThatHasFallenSilentOrIsSlowIsWrittenForThePruner() {
         let (quick, slow) = (DeviceID(unchecked: "quick"), DeviceID(unchecked: "slow"))
-        var (heard, written, steady) = (HeardDevices(), [DeviceID: [Int64]](), [[DeviceID]]())
+        var (heard, written, steady) = (HeardDevices(), [DeviceID: [Int64]](), [Int64?]())
         for second in stride(from: Int64(0), through: 240, by: 10) {
             let (now, isAsked) = (Self.moment(second), second.isMultiple(of: 60))
-            let reporting = (second <= 200 ? [quick] : []) + (second.isMultiple(of: 40) ? [slow] : [])
+            let reporting = (second <= 160 ? [quick] : []) + (second.isMultiple(of: 40) ? [slow] : [])
             let due = heard.due(after: reporting, isAsked ? .roughly(within: 30_000_000) : .later, now)
             heard.noteStored(due, now)
             for (device, age) in due { written[device, default: []].append(second - age / 1_000_000) }
-            if isAsked { steady.append(heard.steady(within: 30_000_000, now)) }
+            guard isAsked else { continue }
+            let listed = heard.steady(within: 30_000_000, now)
+            #expect(listed?.devices ?? [quick] == [quick])
+            steady.append(listed?.age)
         }
-        #expect(written == [quick: [0, 120, 200], slow: [0, 40, 120, 160, 240]])
-        #expect(steady == [[], [quick], [quick], [quick], []])
+        #expect(written == [quick: [0, 120, 160], slow: [0, 40, 120, 160, 240]])
+        #expect(steady == [nil, 0, 0, 20_000_000, nil])
+    }
+
+    @Test func aDeviceThatIsBackIsWrittenForThePrunerAlthoughItIsSteadyAgain() {
+        var (heard, written, device) = (HeardDevices(), [Int64](), DeviceID(unchecked: "a"))
+        for second in stride(from: Int64(0), through: 80, by: 2) {
+            let (now, need): (Moment, HeardNeed) = (Self.moment(second), .roughly(within: 8_000_000))
+            let due = heard.due(
+                after: (12...42).contains(second) ? [] : [device], second % 10 == 0 ? need : .later, now)
+            heard.noteStored(due, now)
+            written += due.map { second - $0.age / 1_000_000 }
+        }
+        #expect(written == [0, 10, 50])
     }
 
     @Test func thePrunerGetsEachTimeOnceAndExactly() {

@@ -8,16 +8,20 @@ struct HeardDevices {
 
     private struct Entry {
         /// The last report that the store has.
-        var stored = Moment(microseconds: .min)
+        private(set) var stored = Moment(microseconds: .min)
         private(set) var newest: Moment
-        /// The microseconds between the last two reports.
+        /// The microseconds between the last two reports, and the longest such pause since `stored`.
         private var pause = Int64.max
+        private(set) var longestPause: Int64 = 0
 
         init(newest: Moment) { self.newest = newest }
 
         mutating func report(at now: Moment) {
             if now > newest { pause = now.microseconds(since: exchange(&newest, with: now)) }
+            longestPause = max(longestPause, pause)
         }
+
+        mutating func noteStored(_ report: Moment) { (stored, longestPause) = (report, report < newest ? pause : 0) }
 
         /// A device with longer pauses would keep entering and leaving the list of the steady ones.
         func isSteady(within time: Int64, _ now: Moment) -> Bool {
@@ -39,7 +43,8 @@ struct HeardDevices {
         func mayWait(_ entry: Entry) -> Bool {
             switch need {
             case .later: true
-            case .roughly(let time): entry.isSteady(within: time, now)
+            // A device that was silent meanwhile may be hidden, which only an update of its row undoes.
+            case .roughly(let time): entry.isSteady(within: time, now) && entry.longestPause <= time
             case .exactly: false
             }
         }
@@ -47,9 +52,11 @@ struct HeardDevices {
             .map { ($0, now.microseconds(since: $1.newest)) }
     }
 
-    /// The devices that `due` lets wait for a rough need.
-    func steady(within time: Int64, _ now: Moment) -> [DeviceID] {
-        entries.compactMap { $1.isSteady(within: time, now) ? $0 : nil }
+    /// The devices that `due` may let wait for a rough need.
+    /// - Returns: Also the microseconds within which they have all reported; nil if there is none.
+    func steady(within time: Int64, _ now: Moment) -> (devices: [DeviceID], age: Int64)? {
+        let steady = entries.filter { $1.isSteady(within: time, now) }
+        return steady.values.map(\.newest).min().map { (Array(steady.keys), now.microseconds(since: $0)) }
     }
 
     /// - Returns: The rows, without the reports that can wait here.
@@ -73,6 +80,6 @@ struct HeardDevices {
 
     /// - Parameter now: The one that `due` had.
     mutating func noteStored(_ reports: [(device: DeviceID, age: Int64)], _ now: Moment) {
-        for (device, age) in reports { entries[device]?.stored = now.advanced(byMicroseconds: -age) }
+        for (device, age) in reports { entries[device]?.noteStored(now.advanced(byMicroseconds: -age)) }
     }
 }

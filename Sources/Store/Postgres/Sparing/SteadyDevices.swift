@@ -5,7 +5,8 @@ import Telemetry
 
 /// Lets an owner tell the pruner with one update that thousands of devices still report (docs/develop/decisions/0086).
 ///
-/// Each process is a *witness*. The devices that it lists in `steady_devices` count as heard at its row's time.
+/// Each process is a *witness*. Each device that it lists in `steady_devices` has reported at its row's time or later.
+/// That stays true when the devices or the witness stop.
 enum SteadyDevices {
     static let addition = (
         table: "steady_devices", column: "witness",
@@ -25,20 +26,23 @@ enum SteadyDevices {
     /// - Parameter now: The one that `HeardDevices.due` had.
     static func vouch(within time: Int64, _ now: Moment, in store: PostgresStore) async throws(StoreError) {
         let (steady, witness) = store.heard.withLock { ($0.steady(within: time, now), $0.witness) }
-        // Without a new time, the former list of this witness tells the pruner nothing new.
-        guard !steady.isEmpty else { return }
-        try await store.use(store.flusher, "noting that \(steady.count) devices report steadily") {
-            link throws(Failure) in try vouch(for: steady, as: witness, link)
+        guard let (devices, age) = steady else { return }
+        try await store.use(store.flusher, "noting that \(devices.count) devices report steadily") {
+            link throws(Failure) in try vouch(for: devices, heardWithin: age, as: witness, link)
         }
     }
 
     /// Replaces the list of a witness. It sends all names each time, so a store that has stepped back is right again.
-    static func vouch(for devices: [DeviceID], as witness: Int64, _ link: Link) throws(Failure) {
+    /// - Parameter age: In microseconds.
+    static func vouch(for devices: [DeviceID], heardWithin age: Int64, as witness: Int64, _ link: Link) throws(Failure)
+    {
         let forgetting = Link.Statement(
             "DELETE FROM witnesses WHERE heard < now() - interval '\(keptSeconds) seconds'")
         let dating = Link.Statement(
-            "INSERT INTO witnesses VALUES ($1, now()) ON CONFLICT (id) DO UPDATE SET heard = excluded.heard",
-            [.int64(witness)])
+            """
+            INSERT INTO witnesses VALUES ($1, now() - $2 * interval '1 microsecond')
+            ON CONFLICT (id) DO UPDATE SET heard = excluded.heard
+            """, [.int64(witness), .int64(age)])
         let listing = Link.Statement(
             """
             WITH steady AS MATERIALIZED (SELECT id FROM devices WHERE name = ANY ($2)),
