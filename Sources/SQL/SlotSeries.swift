@@ -9,9 +9,7 @@ package enum SlotSeries {
     ) throws(Connection.Fault) -> [ListedSeries] {
         let dialect = connection.dialect
         let isRetired = RetiredDevices.isRetired(dialect)
-        let isListed =
-            dialect == .sqlite
-            ? "IN (SELECT value FROM json_each('[' || $1 || ']'))" : "= ANY (string_to_array($1, ',')::integer[])"
+        let (isListed, values) = condition(for: slots, dialect)
         let sql = """
             SELECT series.id, devices.name, series.metric,
                 series.readings \(pending == nil ? "" : "+ coalesce(pending.readings, 0)"),
@@ -20,12 +18,24 @@ package enum SlotSeries {
             FROM devices \(dialect.indexed(by: "devices_by_slot")) CROSS JOIN series \(pending ?? "")
             WHERE devices.slot \(isListed) AND series.device = devices.id
             """
-        return try connection.select(sql, [.text(slots.map { String($0.number) }.joined(separator: ","))]) { row in
+        return try connection.select(sql, values) { row in
             var one = ListedSeries(
                 id: row.int64(0), row.series(1, 2), readingsCount: row.int64(3), firstSeen: row.time(4),
                 lastHeard: row.time(5))
             if row.bool(6) { (one.isRetired, one.retiredWith) = (true, row.timeIfAny(7)) }
             return one
         }
+    }
+
+    /// A lone node asks for runs of thousands of slots, which need no list.
+    private static func condition(for slots: [Slot], _ dialect: SQLDialect) -> (sql: String, values: [SQLValue]) {
+        if let run = Slot.run(of: slots) {
+            return ("BETWEEN $1 AND $2", [run.lowerBound, run.upperBound].map { .int64(Int64($0.number)) })
+        }
+        return (
+            dialect == .sqlite
+                ? "IN (SELECT value FROM json_each('[' || $1 || ']'))" : "= ANY (string_to_array($1, ',')::integer[])",
+            [.text(slots.map { String($0.number) }.joined(separator: ","))]
+        )
     }
 }

@@ -105,7 +105,7 @@ import Testing
         let counts = await DeriverTests.scoring(on: store).whenLocal { owner in
             inherit(on: owner)
             var roll = RollCall()
-            _ = roll.due(among: owner.slots.all, isRound: true, now: owner.clock.moment)
+            _ = roll.due(among: owner.slots.statuses, isRound: true, now: owner.clock.moment)
             return [0, -289, -291, -292].map(time(ago:)).map { wall in
                 let asked = roll.call([listed], in: owner.slot(of: series.device), now: owner.clock.moment, at: wall)
                 for question in asked { roll.settle(question, first: time(ago: -290), at: wall) }

@@ -33,6 +33,10 @@ package struct CalmSlot: Sendable {
             return slot.isCold
         }
         let awaitsNothing = open.pulls.isEmpty && open.rowsAskedAt == nil && !open.panelsWait
+        // A round over no series only sets the time of the next.
+        if open.series.isEmpty, slot.holder == .me, max(slot.faults.dueAt, slot.watch.caughtUpAt) <= now {
+            _ = slot.faults.beginCheck(now)
+        }
         let dueAt = open.replies.values.reduce(slot.faults.dueAt) {
             min($0, $1.givenAt.advanced(byMicroseconds: SlotCore.repliesKept))
         }

@@ -71,30 +71,34 @@ package struct RollCall: Sendable {
     }
 
     /// The slots to list and `call` now, in pages.
+    /// - Parameter slots: All, by their numbers.
     /// - Parameter isRound: Whether to take all of the owner's. A deletion can cancel out a missed reading in a count, so
     ///   each round also compares all series of one slot.
-    package mutating func due(among slots: [SlotCore], isRound: Bool, now: Moment) -> [[Slot]] {
+    package mutating func due(among slots: [SlotStatus], isRound: Bool, now: Moment) -> [[Slot]] {
         if isRound {
             roundsCount += 1
             let turn = roundsCount % Slot.count
             for id in sheets[turn].map({ Array($0.marks.keys) }) ?? [] { sheets[turn]?.marks[id]?.dueAt = .distantPast }
         }
         var (pages, room) = ([[Slot]](), 0)
-        for place in slots.indices {
-            let index = Int(slots[place].slot.number)
-            if slots[place].holder != .me { sheets[index] = nil }
-            // A slot is large, so one with nothing due is not copied.
-            guard isRound || sheets[index].map({ $0.dueAt.map { $0 <= now } == true }) != false else { continue }
-            let slot = slots[place]
-            guard let states = Self.states(of: slot) else { continue }
+        for (index, slot) in slots.enumerated() {
+            if !slot.isOwned { sheets[index] = nil }
+            guard slot.isLoaded, isRound || sheets[index].map({ $0.dueAt.map { $0 <= now } == true }) != false else {
+                continue
+            }
             let sheet = sheets[index] ?? Sheet(dueAt: now.advanced(byMicroseconds: SeriesState.backlogGrace))
             sheets[index] = sheet
             guard isRound || sheet.dueAt.map({ $0 <= now }) == true else { continue }
             if room <= 0 { (pages, room) = (pages + [[]], Self.pageSeries) }
-            pages[pages.count - 1].append(slot.slot)
-            room -= max(states.count, sheet.marks.count)
+            pages[pages.count - 1].append(Slot(UInt16(index)))
+            room -= max(slot.seriesCount, sheet.marks.count)
         }
         return pages
+    }
+
+    /// Stands for `call` if the store has no series of a loaded slot.
+    package mutating func call(empty slot: Slot) {
+        if sheets[Int(slot.number)] != nil { sheets[Int(slot.number)] = Sheet() }
     }
 
     /// - Parameter listed: All stored series of the slot.

@@ -28,7 +28,7 @@ struct FaultWatch: Hashable, Sendable {
     var forecasts: [Forecast] = []
 
     /// - Returns: Whether the check is a round.
-    fileprivate mutating func beginCheck(_ now: Moment) -> Bool {
+    mutating func beginCheck(_ now: Moment) -> Bool {
         let isRound = roundAt.map { now.microseconds(since: $0) >= SlotCore.roundEvery } ?? true
         if isRound { (roundAt, forecasts) = (now, []) }
         dueAt = (roundAt ?? now).advanced(byMicroseconds: SlotCore.roundEvery)

@@ -1,5 +1,7 @@
 /// What a driver asks of all slots again and again.
 package struct SlotStatus: Hashable, Sendable {
+    /// Whether this node's ring gives it the slot.
+    package let isOwned: Bool
     package private(set) var isOpen = false
     package private(set) var awaitsRows = false
     package private(set) var isWarming = false
@@ -8,8 +10,12 @@ package struct SlotStatus: Hashable, Sendable {
     package private(set) var devicesCount = 0
     package private(set) var seriesCount = 0
 
+    /// Whether `RollCall.states` gives its series.
+    package var isLoaded: Bool { isOwned && isOpen && !awaitsRows }
+
     /// - Parameter slot: Unchanged. Passing it by value would copy it out of its array.
     package init(of slot: inout SlotCore) {
+        isOwned = slot.holder == .me
         if let open = slot.takeOpen() {
             (isOpen, awaitsRows) = (true, open.rowsAskedAt != nil)
             (devicesCount, seriesCount) = (open.series.devicesCount, open.series.count)

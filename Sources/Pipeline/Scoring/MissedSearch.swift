@@ -45,15 +45,19 @@ package struct MissedSearch {
         try? await Self.readBackdated(on: owner)
         try? await readSpans(on: owner)
         var spent: Int64 = 0
-        let pages = roll.due(among: owner.slots.all, isRound: isRound, now: owner.clock.moment)
+        let pages = roll.due(among: owner.slots.statuses, isRound: isRound, now: owner.clock.moment)
         for page in pages where Self.mayAsk(owner) {
             let begin = owner.clock.moment
             guard let listed = try? await owner.store.series(in: page) else { continue }
             let places = Dictionary(grouping: listed.indices) { Slot(of: listed[$0].series.device) }
             var questions: [RollCall.Question] = []
-            for slot in page {
+            for slot in page where owner.slots.status(of: Int(slot.number)).isLoaded {
+                guard let own = places[slot] else {
+                    roll.call(empty: slot)
+                    continue
+                }
                 questions += roll.call(
-                    (places[slot] ?? []).map { listed[$0] }, in: owner.slots[Int(slot.number)],
+                    own.map { listed[$0] }, in: owner.slots[Int(slot.number)],
                     now: owner.clock.moment, at: owner.clock.instant)
             }
             spent += owner.clock.moment.microseconds(since: begin)

@@ -16,6 +16,12 @@ package struct Slot: Hashable, Comparable, Sendable {
         number = UInt16(truncatingIfNeeded: DeviceHash.hash(device) >> 52)
     }
 
+    /// - Returns: nil unless each slot follows the one before without a gap.
+    package static func run(of slots: [Slot]) -> ClosedRange<Slot>? {
+        guard let first = slots.first, let last = slots.last else { return nil }
+        return zip(slots, slots.dropFirst()).allSatisfy { $0.number + 1 == $1.number } ? first...last : nil
+    }
+
     package static func < (lhs: Slot, rhs: Slot) -> Bool {
         lhs.number < rhs.number
     }

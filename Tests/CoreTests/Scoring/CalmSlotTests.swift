@@ -12,14 +12,14 @@ import Testing
 
     private static let ticksCount = 1_200
 
-    /// A device reports every ten seconds for five minutes of ten. The owner stands still once after that.
+    /// Of ten minutes, a device reports every ten seconds from the second to the fifth. The owner stands still once after that.
     private static func live(stall: Int64, isPassedOver: Bool) -> (outcome: Outcome, looks: Int) {
         var (bench, calm, outcome, looks) = (SlotBench("a"), CalmSlot(), Outcome(), 0)
         bench.open()
         for tick in 1...ticksCount {
             bench.now = bench.now.advanced(byMicroseconds: tick == 620 ? stall : 500_000)
             let (now, wall) = (bench.now, Instant(microseconds: bench.now.microseconds))
-            if tick <= 600, tick.isMultiple(of: 20) {
+            if (120...600).contains(tick), tick.isMultiple(of: 20) {
                 _ = bench.ask(SlotBench.series, time: Double(tick / 2), receivedAt: Double(tick / 2), value: 21)
                 calm.end()
             }
