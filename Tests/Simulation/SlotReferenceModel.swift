@@ -6,7 +6,7 @@ import Telemetry
 /// A reference model of a slot's state, simpler than the real code: each reading is applied once, in reply order.
 ///
 /// Only a reading newer than the last one of its series teaches the detector, so none can teach it twice. Of the values
-/// of the newest time, the one received last holds. The model moves between owners along with the real state.
+/// of the newest time, the one received last holds, unless it is a sensor's first error. The model moves between owners along with the real state.
 struct SlotReferenceModel {
     struct Expected {
         var time: Instant?
@@ -14,6 +14,8 @@ struct SlotReferenceModel {
         var verdict = Verdict.learning
         var lastHeard = Instant.epoch
         var detector = DetectorState()
+        /// The last receipt of a repeated reading. It counts only if the reading's cached verdict was gone.
+        var maybeHeard = Instant.epoch
 
         var age: ReadingAge? { time.map { ReadingAge(time: $0, heard: lastHeard) } }
 
@@ -84,8 +86,10 @@ struct SlotReferenceModel {
         series = series.filter { $0.key.device != device || $0.value.lastHeard > time }
     }
 
+    /// - Parameter isToldLate: What the owner says. It decides only after a repeated reading, and for a sensor's error.
     /// - Returns: the expected verdict, assuming that the reading was not scored before.
-    mutating func count(_ reading: Reading, receivedAt: Instant, by model: Model?) -> Verdict {
+    mutating func count(_ reading: Reading, receivedAt: Instant, by model: Model?, isToldLate: Bool = false) -> Verdict
+    {
         if let deleted = tombstones[reading.series.device], receivedAt <= deleted {
             var stranger = Expected()
             return Self.judge(reading, isLate: false, by: model, &stranger)
@@ -95,7 +99,8 @@ struct SlotReferenceModel {
         let isLate = isNothingNew(reading, receivedAt: receivedAt)
         expected.lastHeard = max(expected.lastHeard, receivedAt)
         var verdict = Self.judge(reading, isLate: isLate, by: model, &expected)
-        if isLate, expected.yields(to: reading, receivedAt: receivedAt) {
+        let mayStayLate = expected.maybeHeard > receivedAt || verdict.model == Detector.errorModel
+        if isLate, expected.yields(to: reading, receivedAt: receivedAt), !(mayStayLate && isToldLate) {
             verdict.isLate = false
             (expected.value, expected.verdict) = (reading.value, verdict)
         }
@@ -119,6 +124,7 @@ struct SlotReferenceModel {
             series[name]?.value = actual.value
             series[name]?.verdict = actual.verdict
         }
+        if mayRescore, let known = series[name]?.maybeHeard { series[name]?.maybeHeard = max(known, time) }
         guard let heard = series[name]?.lastHeard, let actual, actual.lastHeard == time, time > heard else { return }
         series[name]?.lastHeard = time
     }

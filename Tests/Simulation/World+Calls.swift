@@ -137,13 +137,14 @@ extension World {
                     reference.hearAgain(reading, at: receivedAt, as: state.series?[name], mayRescore: isNothingNew)
                     continue
                 }
-                let expected = reference.count(reading, receivedAt: receivedAt, by: model)
+                let expected = reference.count(
+                    reading, receivedAt: receivedAt, by: model, isToldLate: verdicts[place].isLate)
                 if isFirst, verdicts[place] != expected {
                     problem("\(nodes[address.node].name) says \(verdicts[place]) of \(number), \(expected) is right")
                 }
                 guard scenario.isOrderly, !isHealed else { continue }
                 let unmoved = unmoved[part.slot, default: SlotReferenceModel()].count(
-                    reading, receivedAt: receivedAt, by: model)
+                    reading, receivedAt: receivedAt, by: model, isToldLate: verdicts[place].isLate)
                 if isFirst, verdicts[place] != unmoved {
                     problem("\(nodes[address.node].name) says \(verdicts[place]), a single owner \(unmoved)")
                 }

@@ -122,8 +122,7 @@ extension World {
         var held: Set<Int> = []
         for folder in folders {
             let stored = rows.row(of: folder.id)?.position ?? .start
-            for segment in folder.segments.indices {
-                if segment + 1 < folder.segments.count, folder.segments[segment + 1].base <= stored { continue }
+            for segment in folder.segments.indices where !folder.mayLose(segment, storedThrough: stored) {
                 let syncedCount = folder.segments[segment].syncedCount
                 for found in folder.records(of: segment) {
                     guard found.bytes.upperBound <= syncedCount, case .readings(_, let batch) = found.record else {

@@ -24,6 +24,12 @@ import Testing
         #expect(report.isGood, "\(report)")
     }
 
+    /// A sensor's error for the newest time, a tie after a repeated reading, and a trim that is under way at a restore.
+    @Test(arguments: [2_213_883, 2_033_492, 2_033_805] as [UInt64]) func theChecksKnowTheRareCases(seed: UInt64) {
+        let report = SeedReport(seed: seed)
+        #expect(report.isGood, "\(report)")
+    }
+
     /// The seeds of the deep run must cover every kind of fault.
     @Test func seedsHaveDisastersOfEveryKind() {
         let actions = Set(
