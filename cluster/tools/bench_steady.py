@@ -4,7 +4,7 @@
 rows:
   gateway   bytes written a day for 200 series in one request, beside InfluxDB 1 (needs influxd); 34 minutes a run
   devices   the same from 50 devices, each at its own moment
-  idle      the share of a core that a node at rest takes, beside InfluxDB 1
+  idle      the share of a core that a node at rest takes, beside InfluxDB 1 or the program of --former
   flock     the traffic of a member of three at rest; it counts all of loopback, so give it a network of its own
   postgres  WAL and updated rows for a reading of 10,000 devices, beside a bare COPY of the same readings;
             twelve minutes a run, on TimescaleDB if STARLING_TIMESCALE_BIN names the programs of such a server
@@ -54,9 +54,11 @@ def processor_seconds(server: Server) -> float:
     return sum(int(thread.read_text().split()[0]) for thread in threads) / 1e9
 
 
-def beside_influx(program: str, count: Callable[[Server], float], work: Callable[[list[Server]], None]) -> list[float]:
-    """Returns by how much a count of Starling and of InfluxDB rises in a second, while both do the same work."""
-    with starling(program, []) as ours, influx() as theirs:
+def beside(
+    program: str, count: Callable[[Server], float], work: Callable[[list[Server]], None], former: str | None = None
+) -> list[float]:
+    """Returns by how much a count of Starling and of its peer rises in a second, while both do the same work."""
+    with starling(program, []) as ours, starling(former, []) if former else influx() as theirs:
         servers = [ours, theirs]
         SMALL_PLANT.warm(servers, WARM_BEATS)
         time.sleep(SETTLE_SECONDS)
@@ -68,13 +70,13 @@ def beside_influx(program: str, count: Callable[[Server], float], work: Callable
 
 def writes(program: str, beats: int, requests: int) -> Figures:
     beats = max(beats, EMBEDDED_BEATS_MIN)
-    ours, theirs = beside_influx(program, written, lambda servers: SMALL_PLANT.report(servers, beats, requests))
+    ours, theirs = beside(program, written, lambda servers: SMALL_PLANT.report(servers, beats, requests))
     return {"GB a day": ours * DAY_SECONDS / 1e9, "InfluxDB": theirs * DAY_SECONDS / 1e9}
 
 
-def idle(program: str, beats: int) -> Figures:
-    ours, theirs = beside_influx(program, processor_seconds, lambda _: time.sleep(beats * BEAT_SECONDS))
-    return {"% of a core": 100 * ours, "InfluxDB": 100 * theirs}
+def idle(program: str, beats: int, former: str | None = None) -> Figures:
+    ours, theirs = beside(program, processor_seconds, lambda _: time.sleep(beats * BEAT_SECONDS), former)
+    return {"% of a core": 100 * ours, "former" if former else "InfluxDB": 100 * theirs, "ratio": ours / theirs}
 
 
 def loopback_bytes() -> int:
@@ -161,14 +163,16 @@ def main() -> None:
         description=__doc__, epilog=EXAMPLES, formatter_class=argparse.RawDescriptionHelpFormatter
     )
     parser.add_argument("--program", metavar="FILE", required=True, help="the program")
+    parser.add_argument("--former", metavar="FILE", help="an earlier release, as the peer of the row idle")
     parser.add_argument("--only", metavar="ROW", choices=ROWS, action="append", help="a row to measure (default: all)")
     parser.add_argument("--beats", metavar="N", type=int, default=6, help="ten seconds each, for one run (default: 6)")
     parser.add_argument("--runs", metavar="N", type=int, default=3, help="each figure is their median (default: 3)")
     options = parser.parse_args()
     if min(options.beats, options.runs) < 1:
         parser.error("--beats and --runs must be at least 1")
-    for row in options.only or ROWS:
-        runs = [ROWS[row](options.program, options.beats) for _ in range(options.runs)]
+    rows = ROWS | {"idle": lambda program, beats: idle(program, beats, options.former)}
+    for row in options.only or rows:
+        runs = [rows[row](options.program, options.beats) for _ in range(options.runs)]
         medians = (f"{name} {statistics.median(run[name] for run in runs):.4g}" for name in runs[0])
         print(f"{row}: {', '.join(medians)}", flush=True)
 
