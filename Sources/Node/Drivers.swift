@@ -23,6 +23,8 @@ package struct Drivers: Sendable {
     let duties: SourceDuties
     let errands: Errands
     let fills: StoreFallback
+    /// Stores which devices have reported, for the pruner. It gives false if that failed.
+    let settle: @Sendable () async -> Bool
     let sourceBoard = SourceBoard()
     let situation = SituationBoard()
     let schedulers = SchedulerHolder()
@@ -69,8 +71,9 @@ package struct Drivers: Sendable {
         errands = Errands(telling, on: owner, among: peers, board: sourceBoard, logger: logger)
         standing = Standing(of: owner, ingest: ingest, flock: flock)
         board = CareBoard(node: settings.name)
+        settle = { await scoring.whenLocal { await $0.settle(steadyWithin: steadyWithin) } ?? false }
         overview = system.start(Peers.Role.overview) {
-            [sourceBoard, board, keeper, storeGuard, plantKeeper, desk, rejected, schedulers, farewells] in
+            [sourceBoard, board, keeper, storeGuard, plantKeeper, desk, rejected, schedulers, farewells, settle] in
             Overview(
                 actorSystem: system, rejected: rejected, sources: sourceBoard, care: board, keeper: keeper,
                 storeGuard: storeGuard, give: { await plantKeeper.courier.answer($0) },
@@ -83,7 +86,7 @@ package struct Drivers: Sendable {
                     devices: await scoring.whenLocal { $0.devicesCount } ?? 0, backlog: await ingest.backlog(),
                     refuses: await ingest.refuses(within: PruningRole.refusalsKept), token: schedulers.token)
             } settle: {
-                await scoring.whenLocal { await $0.settle(steadyWithin: steadyWithin) } ?? false
+                await settle()
             } hear: {
                 farewells.hear($0)
             }

@@ -151,8 +151,8 @@ package final class Node: Service, SourceNode {
         let modelDesk = ModelDesk(store: store, registrar: registrar, scoring: scoring, logger: logger)
         pruningRole = PruningRole(
             settings: settings, standing: standing, scheduling: scheduling, schedulers: drivers.schedulers,
-            store: store, ingest: ingest, scoring: scoring, peers: peers, flockStatus: flockStatus, models: modelDesk,
-            plantKeeper: plantKeeper, archive: archive, logger: logger)
+            store: store, ingest: ingest, scoring: scoring, settleHere: drivers.settle, peers: peers,
+            flockStatus: flockStatus, models: modelDesk, plantKeeper: plantKeeper, archive: archive, logger: logger)
         fleet = DeviceDesk(
             store: store, eraser: eraser, journalGuard: drivers.storeGuard?.journal, scoring: scoring, peers: peers,
             plantKeeper: plantKeeper, readings: readings, reception: reception, pruned: pruningRole)

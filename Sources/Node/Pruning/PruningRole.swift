@@ -17,6 +17,7 @@ struct PruningRole: PruningService {
     let store: any Store
     let ingest: Ingest
     let scoring: Scoring
+    let settleHere: @Sendable () async -> Bool
     let peers: Peers
     let flockStatus: FlockStatus
     let models: ModelDesk
@@ -126,8 +127,7 @@ extension PruningRole: PrunedFlock {
         async let others = peers.ask(owners, within: Self.settlePatience) { owner in
             try await peers.overview(of: owner).settle()
         }
-        let steadyWithin = scheduling?.rules.crowdAfter ?? 0
-        let isSettled = await scoring.whenLocal { await $0.settle(steadyWithin: steadyWithin) } ?? false
+        let isSettled = await settleHere()
         let answers = await others
         let unsettled = answers.given.filter { !$0.answer.isTrue }.map(\.owner.name) + answers.missing.map(\.name)
         return (isSettled ? unsettled : unsettled + [settings.name]).sorted()
