@@ -16,6 +16,8 @@ let always: [SwiftSetting] = [
     .enableUpcomingFeature("InferIsolatedConformances"),
     // https://github.com/swiftlang/swift-evolution/blob/main/proposals/0481-weak-let.md
     .enableUpcomingFeature("ImmutableWeakCaptures"),
+    // `Prefetch` needs an instruction that the standard library does not offer.
+    .enableExperimentalFeature("BuiltinModule"),
     // https://github.com/swiftlang/swift-evolution/blob/main/proposals/0480-swiftpm-warning-control.md
     .treatAllWarnings(as: .error),
 ]
@@ -160,7 +162,7 @@ let drivers: [Target] = [
     library("Pipeline", ["Upkeep", "Formats", "Transport", metrics]),
     library("Node", ["Pipeline", "Plant", "Alerting", "Messages", "HTTPClient", "CCurl"]),
     library("SQL", ["Plant"]),
-    library("Store", ["SQL", "Platform", "Blocks", "CDatabases", logging]),
+    library("Store", ["SQL", "Platform", "Blocks", "CDatabases", "CWriteAhead", logging]),
     library("Lease", ["Ports", "Platform", "CDatabases", nioCore, nioPosix, nioSSL, nioTLS]),
     library("HTTPServer", ["Gate", httpTypes, nioCore, nioPosix, nioHTTP1, nioSSL]),
     // Installations copy the folder `starling_HTTPAPI.resources`, which SwiftPM names after this target.
@@ -185,6 +187,7 @@ let systemLibraries: [Target] = [
     .systemLibrary(name: "CCrypto", path: "Sources/C/CCrypto", providers: [.apt(["libssl-dev"])]),
     .systemLibrary(name: "CKernel", path: "Sources/C/CKernel"),
     .target(name: "CMemory", path: "Sources/C/CMemory"),
+    .target(name: "CWriteAhead", path: "Sources/C/CWriteAhead", linkerSettings: [.linkedLibrary("sqlite3")]),
     .systemLibrary(name: "CCurl", path: "Sources/C/CCurl", providers: [.apt(["libcurl4-openssl-dev"])]),
     .systemLibrary(
         name: "CPages", path: "Sources/C/CPages",

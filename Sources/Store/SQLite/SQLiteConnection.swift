@@ -1,5 +1,6 @@
 import Blocks
 import CDatabases
+import CWriteAhead
 import Ports
 import SQL
 import Telemetry
@@ -28,7 +29,8 @@ final class SQLiteConnection {
             case .keeper: SQLITE_OPEN_READWRITE
             }
         var pointer: OpaquePointer?
-        let result = sqlite3_open_v2(place.path, &pointer, flags | SQLITE_OPEN_NOMUTEX, nil)
+        let fileSystem = role == .writer ? starling_gathering_vfs() : nil
+        let result = sqlite3_open_v2(place.path, &pointer, flags | SQLITE_OPEN_NOMUTEX, fileSystem)
         guard result == SQLITE_OK, let pointer else {
             defer { sqlite3_close_v2(pointer) }
             throw role == .writer ? StoreError.opening(result, on: pointer) : StoreError.sqlite(result, on: pointer)

@@ -32,7 +32,7 @@ extension StoreError {
 
     /// A suggested remedy for the log message.
     static func advice(on result: Int32) -> String {
-        switch result & 0xFF {
+        switch cause(of: result) == .diskFull ? SQLITE_FULL : result & 0xFF {
         case SQLITE_FULL: "the disk is full: free space, readings wait in the ingest log meanwhile"
         case SQLITE_IOERR: "the disk failed: look at the kernel's log (dmesg) and at the disk"
         case SQLITE_BUSY, SQLITE_LOCKED: "another program holds the database's lock: close it"

@@ -37,6 +37,41 @@ import Testing
         await store.close()
     }
 
+    /// Each large transaction overflows the cache, so its pages go to the write-ahead log before it ends.
+    @Test func gatheredWritesAreReadBackAndThoseOfARollbackHarmNoOtherWriter() async throws {
+        @Sendable func fill(_ letter: String) -> String {
+            """
+            WITH RECURSIVE rows (id) AS (VALUES (1) UNION ALL SELECT id + 1 FROM rows WHERE id < 1000)
+            INSERT INTO letters SELECT printf('%.900c', '\(letter)') FROM rows
+            """
+        }
+        let (store, other) = (try await folder.prepared(), try RawDatabase(folder.database))
+        try await store.write("making a table") {
+            try $0.execute("CREATE TABLE letters (text); PRAGMA cache_size = 20")
+        }
+        let refusal = try await code {
+            try await store.write("giving up") {
+                try $0.execute(fill("a"))
+                throw StoreError(.refused, "no")
+            }
+        }
+        try other.execute("PRAGMA wal_autocheckpoint = 0; \(fill("b")); \(fill("b"))")
+        try await store.write("changing its own rows") {
+            try $0.execute("\(fill("c")); UPDATE letters SET text = replace(text, 'c', 'd')")
+        }
+        let counts = "SELECT count(*) FROM letters WHERE length(text) = 900 GROUP BY text ORDER BY text"
+        #expect(refusal == .refused)
+        #expect(try other.numbers(counts) == [2_000, 1_000])
+        #expect(try other.numbers("SELECT integrity_check = 'ok' FROM pragma_integrity_check") == [1])
+        await store.close()
+    }
+
+    /// The codes are `SQLITE_IOERR_SHMSIZE` and `SQLITE_IOERR_WRITE`.
+    @Test func aSharedMemoryFileThatCannotGrowMeansAFullDisk() {
+        #expect(StoreError.advice(on: 4_874).hasPrefix("the disk is full"))
+        #expect(StoreError.advice(on: 778).hasPrefix("the disk failed"))
+    }
+
     @Test func onlyAChangeOfThePlantHasTheLargeCache() async throws {
         let store = try await folder.prepared()
         try await store.write("watching the cache") {
