@@ -73,12 +73,14 @@ extension ArraySlice<StoredReading> {
 
     /// The indices of each series' readings.
     package var segments: [Range<Int>] {
-        var (segments, start): ([Range<Int>], Int) = ([], startIndex)
-        for index in indices where index + 1 == endIndex || self[index + 1].series != self[index].series {
-            segments.append(start..<index + 1)
-            start = index + 1
+        withUnsafeBufferPointer { [startIndex] rows in
+            var (segments, start): ([Range<Int>], Int) = ([], 0)
+            for index in rows.indices where index + 1 == rows.count || rows[index + 1].series != rows[index].series {
+                segments.append(startIndex + start..<startIndex + index + 1)
+                start = index + 1
+            }
+            return segments
         }
-        return segments
     }
 
     /// The readings of both, in order. Of two duplicates, the one in `self` stays.
@@ -105,17 +107,7 @@ extension ArraySlice<StoredReading> {
 extension [StoredReading] {
     /// The readings in order. Of two duplicates the first stays: runs hold a reading twice after a salvage.
     package func orderedWithoutDuplicates() -> [StoredReading] {
-        // Sorting the readings themselves would retain and release a reason at each comparison.
-        var keys = indices.map { (series: self[$0].series, time: self[$0].time, value: self[$0].value, index: $0) }
-        keys.sort { ($0.series, $0.time, $0.value) < ($1.series, $1.time, $1.value) }
-        var ordered: [StoredReading] = []
-        ordered.reserveCapacity(count)
-        var last: (series: Int64, time: Int64, value: Double)?
-        for key in keys {
-            if let last, last == (key.series, key.time, key.value) { continue }
-            last = (key.series, key.time, key.value)
-            ordered.append(self[key.index])
-        }
-        return ordered
+        let keys = indices.map { (series: self[$0].series, time: self[$0].time, value: self[$0].value) }
+        return ReadingOrder.indices(of: keys).map { self[Int($0)] }
     }
 }

@@ -15,8 +15,8 @@ enum TimeColumn {
             series = rows[segment.lowerBound].series
         }
         let unit: Int64 =
-            rows.allSatisfy { $0.time % 1_000_000 == 0 }
-            ? 1_000_000 : rows.allSatisfy { $0.time % 1_000 == 0 } ? 1_000 : 1
+            rows.indices.allSatisfy { rows[$0].time % 1_000_000 == 0 }
+            ? 1_000_000 : rows.indices.allSatisfy { rows[$0].time % 1_000 == 0 } ? 1_000 : 1
         output.writeSignedVarint(unit)
         var (start, step): (Int64, Int64) = (0, 0)
         for segment in segments {

@@ -20,7 +20,11 @@ enum ValueColumn {
     private static let factoredCountMin = 16
 
     static func write(_ rows: ArraySlice<StoredReading>, _ segments: [Range<Int>], to output: inout ByteWriter) {
-        let allPlaces = segments.map { places(for: rows[$0]) }
+        var usual = asBits
+        let allPlaces = segments.map { segment in
+            if !need(usual, rows, segment) { usual = places(for: rows[segment]) }
+            return usual
+        }
         output.write(bytes: allPlaces)
         var (bits, steps, corrections): ([UInt64], [Int64], [(index: Int, by: Int64)]) = ([], [], [])
         var (last, lastBits): (Int64, UInt64) = (0, 0)
@@ -33,7 +37,7 @@ enum ValueColumn {
             steps.removeAll(keepingCapacity: true)
             for index in segment {
                 let value = rows[index].value
-                let scaled = (value * power).rounded()
+                let scaled = (value * power).nearestWhole
                 let whole = abs(scaled) <= wholeMax ? Int64(scaled) : last
                 let miss = value.bitPattern &- (Double(whole) / power).bitPattern
                 if miss != 0 { corrections.append((index - rows.startIndex, Int64(bitPattern: miss))) }
@@ -63,6 +67,20 @@ enum ValueColumn {
         for step in steps.dropFirst() { output.writeSignedVarint(factor > 1 ? step / factor : step) }
     }
 
+    /// Whether all values of a short series have so many places, and one has no fewer. Neighbours mostly agree in that,
+    /// which saves the search.
+    private static func need(_ places: UInt8, _ rows: ArraySlice<StoredReading>, _ segment: Range<Int>) -> Bool {
+        guard places != asBits, segment.count < 2 * sampleCount else { return false }
+        let power = powers[Int(places)]
+        var needsLast = places == 0
+        for index in segment {
+            let scaled = (rows[index].value * power).nearestWhole
+            guard abs(scaled) <= wholeMax, scaled / power == rows[index].value else { return false }
+            needsLast = needsLast || Int64(scaled) % 10 != 0
+        }
+        return needsLast
+    }
+
     /// The number of places that takes the least room.
     private static func places(for rows: ArraySlice<StoredReading>) -> UInt8 {
         guard rows.count > 1 else { return UInt8(places(of: rows[rows.startIndex].value) ?? Int(asBits)) }
@@ -85,7 +103,7 @@ enum ValueColumn {
 
     private static func places(of value: Double) -> Int? {
         for (places, power) in powers.enumerated() {
-            let scaled = (value * power).rounded()
+            let scaled = (value * power).nearestWhole
             guard abs(scaled) <= wholeMax else { return nil }
             if scaled / power == value { return places }
         }
@@ -124,6 +142,11 @@ enum ValueColumn {
             rows[place].value = Double(bitPattern: rows[place].value.bitPattern &+ miss)
         }
     }
+}
+
+extension Double {
+    /// Rounds a number below 2⁵¹ without the call of a library: the sum has no bits for a fraction. A larger one stays large.
+    var nearestWhole: Double { (self + 0x1.8p52) - 0x1.8p52 }
 }
 
 /// Numbers of eight bytes, written as all first bytes, then all second bytes, and so on. Bytes that seldom change then lie

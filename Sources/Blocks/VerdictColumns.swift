@@ -6,7 +6,7 @@ package enum ScoreColumn {
 
     /// The score without its places after the second. It never rises, so it stays on its side of the alarm line.
     package static func cut(_ score: Double) -> Double {
-        let nearest = (score * 100).rounded()
+        let nearest = (score * 100).nearestWhole
         return (nearest / 100 > score ? nearest - 1 : nearest) / 100
     }
 
@@ -43,7 +43,7 @@ enum VerdictColumn {
             let first = rows[start]
             var end = start + 1
             while end < rows.endIndex, rows[end].result == first.result, rows[end].isLate == first.isLate,
-                rows[end].model == first.model, rows[end].reason == nil, first.reason == nil
+                rows[end].model == first.model, case .none = rows[end].reason, case .none = first.reason
             {
                 end += 1
             }

@@ -9,13 +9,15 @@ package import Telemetry
 ///
 /// The model has a forest for the diary's cycles (`CycleForest`). It also tempers the error of the forecast (`EWMAResidual`): an isolation forest over (residual, step,
 /// position in the metric's range) down-weights residuals that were common in training, such as hourly load spikes.
-package struct Detector: Hashable, Sendable {
+///
+/// It never changes. It is a class because each reading would copy a struct out of its `Model`.
+package final class Detector: Hashable, Sendable {
     package let id: ModelID
     package let world: MetricBaseline
     /// nil if the training readings were too few per series to learn residuals from.
     package let familiarity: ResidualFamiliarity?
     /// nil unless enough series of the metric have had days with cycles.
-    package var cycles: CycleForest?
+    package let cycles: CycleForest?
     /// Number of training readings.
     package let readingsCount: Int
 
@@ -31,6 +33,17 @@ package struct Detector: Hashable, Sendable {
         self.cycles = cycles
         self.readingsCount = readingsCount
     }
+
+    package func with(_ cycles: CycleForest?) -> Detector {
+        Detector(id: id, world: world, familiarity: familiarity, cycles: cycles, readingsCount: readingsCount)
+    }
+
+    package static func == (lhs: Detector, rhs: Detector) -> Bool {
+        (lhs.id, lhs.world, lhs.familiarity, lhs.cycles, lhs.readingsCount)
+            == (rhs.id, rhs.world, rhs.familiarity, rhs.cycles, rhs.readingsCount)
+    }
+
+    package func hash(into hasher: inout Hasher) { hasher.combine(id) }
 
     /// Applies the rules to a metric that has no model.
     package static let untrained = Detector(

@@ -25,6 +25,9 @@ extension DetectorState {
     /// Whether the newest reading is an error that a person has accepted.
     package var isErrorAccepted: Bool { errors.isAccepted }
 
+    /// Whether the newest reading is an error. A call that is not `mutating` would copy the state.
+    @inline(never) package mutating func hasError() -> Bool { !errors.values.isEmpty }
+
     /// The last measurement, if the reading at this time is an error that has not lasted. Value limits take it instead.
     package func standIn(at time: Instant) -> Double? {
         let isPassing = !errors.values.isEmpty && (!errors.lasts || errors.isAccepted)

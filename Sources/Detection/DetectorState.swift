@@ -33,7 +33,6 @@ package struct DetectorState: Hashable, Sendable {
 
     @inline(__always) var patience: Seconds? { acceptAfter < 0 ? nil : Double(acceptAfter) * 1e-6 }
 
-    /// Creates the state of a series without readings.
     package init() {}
 
     /// Unlike a comparison with nil, this copies no alarm.
@@ -73,9 +72,7 @@ package struct DetectorState: Hashable, Sendable {
     }
 
     /// Whether a reading at this time is not newer than the last. A call that is not `mutating` would copy the state.
-    @inline(never) mutating func hasSeen(_ time: Instant) -> Bool {
-        time <= lastTime && last != nil
-    }
+    @inline(never) mutating func hasSeen(_ time: Instant) -> Bool { time <= lastTime && last != nil }
 
     package mutating func use(_ offset: Int64, acceptAfter: Int64? = acceptAfterUsual, rules: RuleSet = .all) {
         (self.offset, self.acceptAfter, self.rules) = (offset, acceptAfter ?? -1, rules)

@@ -103,12 +103,22 @@ package final class AdmissionControl: Sendable {
     func room(for series: Series) -> Room {
         let (room, wantsUpdate) = roster.withLock { roster in
             if roster.isKnown(series.key) { return (Room.known, false) }
-            let hasRoom = roster.reserve()
+            let hasRoom = roster.reserve(series.key)
             return (hasRoom ? .new : .none, !hasRoom || roster.wantsUpdate)
         }
         if room == .none { refusedAt.withLock { $0 = Self.now } }
         if wantsUpdate { wants.yield() }
         return room
+    }
+
+    /// See `SeriesRoster.lend`.
+    func lend() -> Bool { roster.withLock { $0.lend() } }
+
+    /// See `SeriesRoster.repay`.
+    func repay(takenBy keys: [SeriesKey]) -> [SeriesKey] {
+        let (taken, wantsUpdate) = roster.withLock { ($0.repay(takenBy: keys), $0.wantsUpdate) }
+        if !taken.isEmpty, wantsUpdate { wants.yield() }
+        return taken
     }
 
     func admit(_ series: [Series]) {
@@ -117,7 +127,7 @@ package final class AdmissionControl: Sendable {
         }
     }
 
-    func release(_ places: Int) { roster.withLock { $0.release(places) } }
+    func release(_ keys: [SeriesKey]) { roster.withLock { $0.release(keys) } }
 
     /// The rejection reason at the series limit, worded to follow the name of the series.
     var noRoom: String {

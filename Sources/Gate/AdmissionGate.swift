@@ -31,7 +31,7 @@ package final class AdmissionGate: ReadingGate, @unchecked Sendable {
     /// The names as they were when the body arrived.
     let names: NameCatalogue
     let caller: Caller
-    private var newCount = 0
+    private var places = SeriesPlaces()
     /// Caches which devices the key allows, so that patterns are not matched again for each message.
     private var allowed: [DeviceID: Bool] = [:]
     /// The longest retry delay among the rate-limited messages.
@@ -87,22 +87,15 @@ package final class AdmissionGate: ReadingGate, @unchecked Sendable {
     deinit { release() }
 
     /// Frees the places that this body reserved for new series.
-    package func release() {
-        if newCount > 0 { admission.release(newCount) }
-        newCount = 0
-    }
+    package func release() { places.release(admission) }
+
+    /// Call it when the body is parsed, so that spare places are not held while it waits for the disk.
+    func endParsing() { places.repay(admission) }
 
     package func hasRoom(for series: Series) -> Bool {
-        guard names.roles.role(of: series) != .dropped else { return true }
-        switch admission.room(for: series) {
-        case .known: return true
-        case .new:
-            newCount += 1
-            return true
-        case .none:
-            isFull = true
-            return false
-        }
+        if names.roles.role(of: series) == .dropped || places.take(for: series, from: admission) { return true }
+        isFull = true
+        return false
     }
 
     package func place(_ sample: Sample, take: (Series) -> Bool) -> Placement {
@@ -131,7 +124,7 @@ package final class AdmissionGate: ReadingGate, @unchecked Sendable {
 
     /// Records the series as known once the node has accepted their readings.
     func admit(_ series: [Series]) {
-        if newCount > 0 { admission.admit(series) }
+        if places.hasNew { admission.admit(series) }
     }
 
     private static let foreign = "is not among the devices that this key is bound to; use another key"

@@ -35,12 +35,12 @@ struct NamesakeBook: Sendable {
     mutating func note(_ devices: [DeviceID], from origin: String, key: UInt16) {
         let origin = origin.cut(toBytes: Self.originBytesMax)
         let mark = Self.mark(origin, key) | UInt64(round)
-        // With the hashes made first, the processor fetches several of the table's buckets at once.
         let hashes = devices.map(\.key)
         for index in hashes.indices where index == 0 || hashes[index - 1] != hashes[index] {
-            if marks.count >= devicesMax, !marks.contains(hashes[index]) { continue }
-            let before = marks.updateValue(mark, forKey: hashes[index])
-            guard before != mark else { continue }
+            if index + Prefetch.lead < hashes.count { marks.prefetch(hashes[index + Prefetch.lead]) }
+            let before = marks[hashes[index]]
+            guard before != mark, before != nil || marks.count < devicesMax else { continue }
+            marks.updateValue(mark, forKey: hashes[index])
             let claim = Claim(device: devices[index], origin: origin, key: key)
             _ = warn(of: claim, after: before)
             if origins.count < Self.originsMax { origins[mark >> 24] = origin }
@@ -56,8 +56,7 @@ struct NamesakeBook: Sendable {
     /// Takes what another node has heard. A device that has only moved to another origin gets one warning.
     mutating func compare(_ claim: Claim) {
         let hash = claim.device.key
-        guard marks.contains(hash), let own = marks.updateValue(0, forKey: hash) else { return }
-        if !warn(of: claim, after: own) { _ = marks.updateValue(own, forKey: hash) }
+        if warn(of: claim, after: marks[hash]) { marks.updateValue(0, forKey: hash) }
     }
 
     private mutating func warn(of claim: Claim, after before: UInt64?) -> Bool {

@@ -84,6 +84,7 @@ package final class Sink: Service, CustomStringConvertible {
         mark: (ReadingBatch) -> ReadingBatch = { $0 }, execute: @escaping Executor,
         done: @escaping @Sendable (Outcome) -> Void
     ) {
+        gate.endParsing()
         if gate.hasFutureTimes, node.care.isToBlameForFutureTimes() { return done(.clockBehind) }
         report(offline: parsed.offline, at: parsed.batch.receivedAt)
         let (batch, unstored) = Self.applying(gate.names.roles, to: parsed)

@@ -12,13 +12,10 @@ package struct Indirect<Value: Hashable & Sendable>: Hashable, Sendable {
         _modify { yield &box[0] }
     }
 
-    /// Reads a byte of each cache line of the value. The processor then fetches all lines at once, where the work on the
-    /// value would wait for one after the other.
-    /// - Returns: A number that the caller must keep, or the compiler drops the reads.
-    @inlinable package func fetch() -> UInt8 {
-        box.withUnsafeBytes { bytes in
-            stride(from: 0, to: MemoryLayout<Value>.size, by: 64).reduce(0) { $0 &+ bytes[$1] }
-        }
+    /// See `Prefetch`.
+    @inlinable package func prefetch() {
+        box.prefetchHead()
+        box.prefetch(0)
     }
 }
 

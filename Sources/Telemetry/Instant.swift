@@ -3,9 +3,9 @@
 /// Microseconds are the resolution of the store, of the log and of a reading's identity, so no part converts.
 /// Without `@usableFromInline`, other targets would compare times through the protocol, at the cost of several calls.
 @usableFromInline package struct Instant: Hashable, Comparable, Sendable {
-    package var microseconds: Int64
+    @usableFromInline package var microseconds: Int64
 
-    package init(microseconds: Int64) {
+    @inlinable package init(microseconds: Int64) {
         self.microseconds = microseconds
     }
 
@@ -18,13 +18,13 @@
     }
 
     /// Saturates instead of trapping: times come from devices.
-    package func advanced(byMicroseconds delta: Int64) -> Instant {
+    @inlinable package func advanced(byMicroseconds delta: Int64) -> Instant {
         let (sum, overflow) = microseconds.addingReportingOverflow(delta)
-        return overflow ? (delta < 0 ? .distantPast : .distantFuture) : Instant(microseconds: sum)
+        return Instant(microseconds: overflow ? (delta < 0 ? .min : .max) : sum)
     }
 
     /// Microseconds from `other` to this moment, saturating.
-    package func microseconds(since other: Instant) -> Int64 {
+    @inlinable package func microseconds(since other: Instant) -> Int64 {
         let (difference, overflow) = microseconds.subtractingReportingOverflow(other.microseconds)
         return overflow ? (other.microseconds < 0 ? .max : .min) : difference
     }
@@ -34,9 +34,9 @@
 ///
 /// The cores use it for deadlines, so that setting the wall clock back cannot stall a retry.
 @usableFromInline package struct Moment: Hashable, Comparable, Sendable {
-    package var microseconds: Int64
+    @usableFromInline package var microseconds: Int64
 
-    package init(microseconds: Int64) {
+    @inlinable package init(microseconds: Int64) {
         self.microseconds = microseconds
     }
 
@@ -44,12 +44,12 @@
         lhs.microseconds < rhs.microseconds
     }
 
-    package func advanced(byMicroseconds delta: Int64) -> Moment {
+    @inlinable package func advanced(byMicroseconds delta: Int64) -> Moment {
         Moment(microseconds: microseconds &+ delta)
     }
 
     /// Microseconds from `other` to this moment, saturating.
-    package func microseconds(since other: Moment) -> Int64 {
+    @inlinable package func microseconds(since other: Moment) -> Int64 {
         Instant(microseconds: microseconds).microseconds(since: Instant(microseconds: other.microseconds))
     }
 }

@@ -46,7 +46,7 @@ package struct DeviceID: ByteName {
     }
 
     /// The device's own key, for a table of devices.
-    package var key: SeriesKey { SeriesKey(hash: UInt64(truncatingIfNeeded: NameHash.of(text, seed: 0))) }
+    package var key: SeriesKey { SeriesKey(hash: NameHash.of(text)) }
 }
 
 /// The measured quantity, such as `temperature` or `humidity`. The API calls it `type`.
@@ -76,29 +76,33 @@ package struct Metric: ByteName {
 }
 
 /// One metric of one device: the unit of scoring state, of order, and of history.
-package struct Series: Hashable, Comparable, Sendable {
+@usableFromInline package struct Series: Hashable, Comparable, Sendable {
     package let device: DeviceID
     package let metric: Metric
     /// Computed once, so that no later stage hashes the names again.
     package let key: SeriesKey
 
     package init(device: DeviceID, metric: Metric) {
-        self.device = device
-        self.metric = metric
-        key = SeriesKey(
-            hash: UInt64(truncatingIfNeeded: NameHash.of(metric.text, seed: NameHash.of(device.text, seed: 0))))
+        self.init(device: device, metric: metric, hashes: (NameHash.of(device.text), NameHash.of(metric.text)))
     }
 
-    package static func == (lhs: Series, rhs: Series) -> Bool {
+    /// - Parameter hashes: Those of the names' bytes, by the `NameHash` of `processSecret`.
+    package init(device: consuming DeviceID, metric: consuming Metric, hashes: (device: UInt64, metric: UInt64)) {
+        self.device = device
+        self.metric = metric
+        key = SeriesKey(hash: SeededGenerator.mixed(hashes.metric &+ SeededGenerator.mixed(hashes.device)))
+    }
+
+    @usableFromInline package static func == (lhs: Series, rhs: Series) -> Bool {
         lhs.key == rhs.key && lhs.device == rhs.device && lhs.metric == rhs.metric
     }
 
-    package func hash(into hasher: inout Hasher) { hasher.combine(key) }
+    @usableFromInline package func hash(into hasher: inout Hasher) { hasher.combine(key) }
 
     /// See `ByteText`. Unlike `hashValue`, this costs no SipHash.
-    package func _rawHashValue(seed: Int) -> Int { key._rawHashValue(seed: seed) }
+    @usableFromInline package func _rawHashValue(seed: Int) -> Int { key._rawHashValue(seed: seed) }
 
-    package static func < (lhs: Series, rhs: Series) -> Bool {
+    @usableFromInline package static func < (lhs: Series, rhs: Series) -> Bool {
         if lhs.device == rhs.device { return lhs.metric < rhs.metric }
         return lhs.device < rhs.device
     }
@@ -106,7 +110,7 @@ package struct Series: Hashable, Comparable, Sendable {
 
 /// Descriptions leave the key out, because it differs between processes.
 extension Series: CustomReflectable {
-    package var customMirror: Mirror {
+    @usableFromInline package var customMirror: Mirror {
         Mirror(self, children: ["device": device, "metric": metric], displayStyle: .struct)
     }
 }

@@ -100,14 +100,19 @@ package struct ReadingBatch: Hashable, Sendable {
 
     /// The readings at these indices, with only the series they use.
     package func picking(_ indices: some Sequence<Int>) -> ReadingBatch {
-        var builder = Builder(receivedAt: receivedAt)
-        var renumbered = [UInt32](repeating: .max, count: series.count)
-        for index in indices {
+        let picked = Array(indices)
+        var (renumbered, used) = ([UInt32](repeating: .max, count: series.count), [Int]())
+        let numbers = picked.map { index in
             let old = Int(seriesIndices[index])
-            if renumbered[old] == .max { renumbered[old] = builder.add(series[old]) }
-            builder.append(series: renumbered[old], time: times[index], value: values[index])
+            if renumbered[old] == .max {
+                renumbered[old] = UInt32(used.count)
+                used.append(old)
+            }
+            return renumbered[old]
         }
-        let slice = builder.build()
+        let slice = ReadingBatch(
+            receivedAt: receivedAt, series: used.map { series[$0] }, seriesIndices: numbers,
+            times: picked.map { times[$0] }, values: picked.map { values[$0] })
         return holdsHistory ? slice.markedAsHistory() : slice
     }
 }

@@ -253,6 +253,22 @@ package struct VerdictBatch: Hashable, Sendable {
         }
     }
 
+    /// Replaces the verdict at each index with the one at the same position in `places`, if the other batch has that place.
+    /// - Returns: How many were replaced.
+    package mutating func set(_ indices: [UInt32], to places: ArraySlice<UInt32>, of other: VerdictBatch) -> Int {
+        var (renumbered, count) = ([UInt16?](repeating: nil, count: other.models.count), 0)
+        for (own, place) in zip(indices, places) where place < other.count {
+            let (index, place) = (Int(own), Int(place))
+            let old = Int(other.modelIndices[place])
+            let new = renumbered[old] ?? modelIndex(of: other.models[old])
+            (renumbered[old], modelIndices[index], count) = (new, new, count + 1)
+            (results[index], scores[index]) = (other.results[place], other.scores[place])
+            isLate[index] = other.isLate[place]
+            if !other.reasons.isEmpty || !reasons.isEmpty { reasons[index] = other.reasons[place] }
+        }
+        return count
+    }
+
     package func slice(_ range: Range<Int>) -> VerdictBatch {
         if range == 0..<count { return self }
         var slice = VerdictBatch()

@@ -55,6 +55,19 @@ import Testing
         }
     }
 
+    @Test(arguments: [1, 7, 5_000, .max] as [UInt64]) func theOrderIsThatOfAStableSort(seriesCount: UInt64) {
+        var random = SeededGenerator(seed: seriesCount)
+        let series = (0..<60).map { _ in Int64(bitPattern: random.next() % seriesCount) }
+        let keys: [ReadingOrder.Key] = (0..<1_000).map { index in
+            let (place, other) = (random.draw(below: series.count), Int64(random.draw(below: 5)))
+            return (series[place], place.isMultiple(of: 2) ? Int64(index) : other, Double(random.draw(below: 2)))
+        }
+        let sorted = keys.indices.sorted { keys[$0] < keys[$1] }
+        let firsts = sorted.indices.filter { $0 == 0 || keys[sorted[$0 - 1]] != keys[sorted[$0]] }
+        #expect(firsts.count < keys.count && ReadingOrder.indices(of: keys) == firsts.map { UInt32(sorted[$0]) })
+        #expect(ReadingOrder.indices(of: []).isEmpty)
+    }
+
     @Test func aHeadSumsUpItsReadings() throws {
         let readings = [3.0, 1, 9, 4, 4].enumerated().map {
             StoredReading(series: 1, time: Int64($0), value: $1, score: 0.4, result: $1 == 9 ? .anomaly : .normal)

@@ -173,7 +173,7 @@ import Testing
         let forest = try #require(CycleForest(training: fleet, seed: 1))
         for (cycles, run, kinds) in [(forest, 25.0, [Finding.Kind.runLength]), (forest, 20, []), (nil, 25, [])] {
             var life = SeriesLife(every: 120)
-            life.detector.cycles = cycles
+            life.detector = life.detector.with(cycles)
             life.live(hours: 3 * 24, Self.compressor(run: 20, rest: 35))
             life.live(hours: 8 * 24, Self.compressor(run: run, rest: 35))
             #expect(life.alarms.map(\.finding.kind) == kinds, "\(life.alarms)")

@@ -142,6 +142,18 @@ import Testing
         #expect(Set(node.now.batches.flatMap { $0.series.map(\.device.text) }) == ["a", "b"])
     }
 
+    /// Far from the limit, the gate looks up the series of a large body in groups.
+    @Test func aLargeBodyFillsTheLimitExactly() async throws {
+        @Sendable func body(_ devices: Range<Int>) -> String {
+            devices.map { Self.message("d\($0)", 50) }.joined(separator: "\n")
+        }
+        try await talk(settings: { $0.seriesMax = 17_000 }) { post in
+            for _ in 0..<2 { #expect(try await post(body(0..<5), nil).object["accepted"] as? Int == 250) }
+            let answer = try await post(body(3..<342), nil).object
+            #expect(answer["accepted"] as? Int == 16_850 && answer["rejected"] as? Int == 100)
+        }
+    }
+
     /// A malformed body does not count toward the series limit, even if it begins with a valid message.
     @Test func whatIsNotAcceptedTakesNoRoom() async throws {
         try await talk(settings: { $0.seriesMax = 1 }) { post in

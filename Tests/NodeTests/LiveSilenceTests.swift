@@ -77,6 +77,28 @@ struct LiveSilenceTests {
         #expect(Set(readings.map(\.series)).count == min(seriesCount, LiveFeed.answerMax))
     }
 
+    @Test func manyCallsBetweenTwoPollsShowTheNewestSeriesAndAnEarlyAlarmWithItsEnd() {
+        var feed = LiveFeed()
+        let (now, size) = (Moment(microseconds: 0), LiveFeed.answerMax / 2)
+        let start = feed.changes(since: nil, now: now)
+        Self.note([1], .anomaly, in: &feed)
+        Self.note([2, 3], in: &feed)
+        for first in stride(from: 0, to: 4 * size, by: size) {
+            var (call, verdicts) = Self.call([])
+            for number in first..<first + size {
+                let one = Series(device: DeviceID(unchecked: "d\(number)"), metric: Self.series.metric)
+                call.append(
+                    slot: Slot(0), series: call.add(series: [one]), time: Self.instant(9), value: Double(number),
+                    receivedAt: .epoch, position: .start)
+                verdicts.append(Self.row(9).metric.verdict)
+            }
+            feed.note(call, verdicts)
+        }
+        let readings = feed.changes(since: start.cursor, now: now).readings
+        #expect(readings.prefix(2) == [Self.row(1, .anomaly), Self.row(2)])
+        #expect(readings.dropFirst(2).map { Int($0.metric.value) } == Array(2 * size + 2..<4 * size))
+    }
+
     @Test func aSilenceIsNotTheWorstReading() {
         var feed = LiveFeed()
         let now = Moment(microseconds: 0)

@@ -37,7 +37,7 @@ struct Answers {
     /// - Returns: the earlier verdict on this reading for the same process run of the origin, if still cached.
     func known(_ key: Key, number: Int, by writer: WriterID, _ now: Moment) -> Verdict? {
         guard let answer = given[key], answer.number == number, answer.writer == writer,
-            answer.at.advanced(byMicroseconds: SlotCore.repliesKept) > now
+            answer.at.advanced(byMicroseconds: VerdictCache.kept) > now
         else { return nil }
         return answer.verdict
     }

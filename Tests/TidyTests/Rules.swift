@@ -73,7 +73,7 @@ enum Rules {
 
     /// Modules that a pure target may import besides pure targets.
     static func allowedLibraries(of target: String) -> Set<String> {
-        target == "Detection" ? ["RealModule"] : []
+        ["Detection": ["RealModule"], "Telemetry": ["Builtin"]][target] ?? []
     }
 
     static func imports(in file: SourceFile, pureTargets: Set<String>) -> [Finding] {

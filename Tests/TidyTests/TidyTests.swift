@@ -90,11 +90,11 @@ import Testing
         limit: 800,
         exceptions: [
             "Handlers": 2_513,
-            "IngestCore": 1_396,
+            "IngestCore": 1_387,
             "MembershipCore": 820,
-            "Scoring": 917,
-            "SeriesState": 863,
-            "SlotCore": 893,
+            "Scoring": 915,
+            "SeriesState": 859,
+            "SlotCore": 863,
             "World": 1_512,
         ])
 

@@ -2,92 +2,110 @@ import Ports
 import Telemetry
 
 /// Gathers the readings of a call, and sorts them by slot and then in log order.
+///
+/// It reads each column of a batch in one sweep, and writes each value straight to its place in the call.
 struct CallDraft {
-    private struct Row {
-        let slot: Slot
-        let series: UInt32
-        let ref: ReadingPlace
-        let time: Instant
-        let value: Double
-        let receivedAt: Instant
-        let isHistory: Bool
-
-        var position: LogPosition { ref.position + Int(ref.reading) }
+    private struct Source {
+        let batch: ReadingBatch
+        let position: LogPosition
+        let readings: [UInt32]
+        /// The number of series in the batches before this one.
+        let seriesBefore: Int
     }
 
-    private var rows: [Row] = []
-    /// Only the series that the call's readings use. The others of a batch belong to other owners.
-    private var series: [Series] = []
+    private var sources: [Source] = []
+    private var seriesCount = 0
+    /// The slot of each reading, in the order in which they were added.
     private var slots: [Slot] = []
+    private var end = LogPosition.start
     private var isInLogOrder = true
 
-    init(capacity: Int) {
-        rows.reserveCapacity(capacity)
-    }
+    /// From this many readings on, counting those of each slot is faster than comparing them.
+    private static let countedMin = 256
 
     /// - Parameter readings: Indices into `batch`, in ascending order.
     mutating func add(_ readings: [UInt32], of batch: ReadingBatch, at position: LogPosition) {
-        if let last = rows.last, let first = readings.first, position + Int(first) < last.position {
-            isInLogOrder = false
-        }
-        var numbers = [UInt32](repeating: .max, count: batch.series.count)
-        for reading in readings {
-            let (index, own) = (Int(reading), Int(batch.seriesIndices[Int(reading)]))
-            if numbers[own] == .max {
-                numbers[own] = UInt32(series.count)
-                series.append(batch.series[own])
-                slots.append(Slot(of: batch.series[own].device))
-            }
-            rows.append(
-                Row(
-                    slot: slots[Int(numbers[own])], series: numbers[own],
-                    ref: ReadingPlace(position: position, reading: reading), time: batch.times[index],
-                    value: batch.values[index], receivedAt: batch.receivedAt,
-                    isHistory: batch.holdsHistory && batch.isHistory(index)))
+        guard let first = readings.first, let last = readings.last else { return }
+        if position + Int(first) < exchange(&end, with: position + Int(last)) { isInLogOrder = false }
+        sources.append(Source(batch: batch, position: position, readings: readings, seriesBefore: seriesCount))
+        seriesCount += batch.series.count
+        var known = [Slot?](repeating: nil, count: batch.series.count)
+        slots += readings.map { reading in
+            let own = Int(batch.seriesIndices[Int(reading)])
+            let slot = known[own] ?? Slot(of: batch.series[own].device)
+            known[own] = slot
+            return slot
         }
     }
 
-    /// - Returns: The place in the log of each of the call's readings.
-    mutating func fill(_ call: inout ScoreCall) -> [ReadingPlace] {
-        if !isInLogOrder { rows.sort { $0.position < $1.position } }
-        // Loops that only gather let the processor wait for many places in memory at once.
-        let sorted = orderBySlot().map { rows[Int($0)] }
-        // Series are numbered in the order of their use, so that the owner reads them from memory in one sweep.
-        var numbers = [UInt32](repeating: .max, count: series.count)
-        var used: [UInt32] = []
-        used.reserveCapacity(series.count)
-        call.reserve(rows.count)
-        for row in sorted {
-            if numbers[Int(row.series)] == .max {
-                numbers[Int(row.series)] = UInt32(used.count)
-                used.append(row.series)
-            }
-            call.append(
-                slot: row.slot, series: numbers[Int(row.series)], time: row.time, value: row.value,
-                receivedAt: row.receivedAt, position: row.position)
-            if row.isHistory { call.markAsHistory(call.count - 1) }
+    /// - Parameter call: One without readings.
+    /// - Returns: The index in the call of each reading, in the order in which they were added.
+    func fill(_ call: inout ScoreCall) -> [UInt32] {
+        let places = placesBySlot()
+        var seriesIndices = column(places) { UInt32($0.seriesBefore) + $0.batch.seriesIndices[$1] }
+        let series = number(&seriesIndices)
+        var sorted = slots
+        for index in slots.indices { sorted[Int(places[index])] = slots[index] }
+        call.fill(
+            slots: sorted, series: series, seriesIndices: seriesIndices, times: column(places) { $0.batch.times[$1] },
+            values: column(places) { $0.batch.values[$1] },
+            receivedAt: column(places) { source, _ in source.batch.receivedAt },
+            positions: column(places) { $0.position + $1 })
+        if sources.contains(where: \.batch.holdsHistory) {
+            let isHistory = column(places) { $0.batch.isHistory($1) }
+            for index in isHistory.indices where isHistory[index] { call.markAsHistory(index) }
         }
-        _ = call.add(series: used.map { series[Int($0)] })
-        return sorted.map(\.ref)
+        return places
     }
 
-    /// From this many rows on, counting the rows of each slot is faster than comparing rows.
-    private static let countedMin = 256
-
-    /// A stable sort of the rows' indices.
-    private func orderBySlot() -> [UInt32] {
-        guard rows.count >= Self.countedMin else {
-            return (0..<UInt32(rows.count)).sorted { rows[Int($0)].slot < rows[Int($1)].slot }
+    /// - Parameter places: Each index of the result once.
+    @inline(__always) private func column<Value>(_ places: [UInt32], _ value: (Source, Int) -> Value) -> [Value] {
+        Array(unsafeUninitializedCapacity: places.count) { cells, count in
+            var row = 0
+            for source in sources {
+                for reading in source.readings {
+                    cells.initializeElement(at: Int(places[row]), to: value(source, Int(reading)))
+                    row += 1
+                }
+            }
+            count = row
         }
-        var next = [Int](repeating: 0, count: Slot.count + 1)
-        for row in rows { next[Int(row.slot.number) + 1] += 1 }
+    }
+
+    /// Numbers the series in the order of their use, so that the owner reads them from memory in one sweep.
+    /// - Returns: Only those that the readings use. The others of a batch belong to other owners.
+    private func number(_ indices: inout [UInt32]) -> [Series] {
+        var (numbers, used) = ([UInt32](repeating: .max, count: seriesCount), 0)
+        for row in indices.indices {
+            let old = Int(indices[row])
+            if numbers[old] == .max { (numbers[old], used) = (UInt32(used), used + 1) }
+            indices[row] = numbers[old]
+        }
+        return Array(unsafeUninitializedCapacity: used) { cells, count in
+            for source in sources {
+                for own in source.batch.series.indices where numbers[source.seriesBefore + own] != .max {
+                    cells.initializeElement(at: Int(numbers[source.seriesBefore + own]), to: source.batch.series[own])
+                }
+            }
+            count = used
+        }
+    }
+
+    private func placesBySlot() -> [UInt32] {
+        var places = [UInt32](repeating: 0, count: slots.count)
+        guard isInLogOrder, slots.count >= Self.countedMin else {
+            let positions = sources.flatMap { source in source.readings.map { source.position + Int($0) } }
+            let order = slots.indices.sorted { (slots[$0], positions[$0]) < (slots[$1], positions[$1]) }
+            for (place, row) in order.enumerated() { places[row] = UInt32(place) }
+            return places
+        }
+        var next = [UInt32](repeating: 0, count: Slot.count + 1)
+        for slot in slots { next[Int(slot.number) + 1] += 1 }
         for slot in 0..<Slot.count { next[slot + 1] += next[slot] }
-        var order = [UInt32](repeating: 0, count: rows.count)
-        for index in rows.indices {
-            let slot = Int(rows[index].slot.number)
-            order[next[slot]] = UInt32(index)
-            next[slot] += 1
+        for row in slots.indices {
+            places[row] = next[Int(slots[row].number)]
+            next[Int(slots[row].number)] += 1
         }
-        return order
+        return places
     }
 }

@@ -48,11 +48,12 @@ struct CallQueue: Hashable, Sendable {
     }
 }
 
-/// A call in flight. `refs[i]` locates the call's reading `i` in the window.
+/// A call in flight.
 struct OpenCall: Hashable, Sendable {
     let owner: Owner
     let chunks: [Chunk]
-    let refs: [ReadingPlace]
+    /// The index in the call of each reading of the chunks.
+    let places: [UInt32]
     let parts: [ScoreCall.Part]
     /// Nil for a call to this node itself, which no network can lose.
     let deadline: Moment?
@@ -61,16 +62,19 @@ struct OpenCall: Hashable, Sendable {
 
     var isHistory: Bool { chunks.first?.isHistory == true }
 
+    /// `places` for an answer that has only these parts. The readings of the others get `.max`.
+    func places(among judged: [ScoreCall.Part]) -> [UInt32] {
+        guard judged.count < parts.count else { return places }
+        var answered = [UInt32](repeating: .max, count: places.count)
+        for (place, index) in judged.flatMap(\.readings).enumerated() { answered[index] = UInt32(place) }
+        return places.map { answered[Int($0)] }
+    }
+
     /// A call that has a deadline fails instead.
     /// - Parameter isTraining: The models for which history waits keep coming.
     func isOverdue(_ now: Moment, _ isTraining: Bool) -> Bool {
         !(isHistory && isTraining) && deadline == nil && overdueAt <= now
     }
-}
-
-struct ReadingPlace: Hashable, Sendable {
-    let position: LogPosition
-    let reading: UInt32
 }
 
 /// A redirect issued by a slot's owner on the ring. It lasts until the ring changes.

@@ -67,20 +67,22 @@ extension IngestCore {
         let isHistory = chunks.contains(where: \.isHistory)
         if !isHistory { queues[owner]?.outstanding = number }
         var since = now
-        var draft = CallDraft(capacity: chunks.reduce(0) { $0 + $1.readings.count })
+        var (draft, added) = (CallDraft(), [Chunk]())
         for chunk in chunks {
             guard let index = window.index(at: chunk.position) else { continue }
+            added.append(chunk)
             if !isHistory { since = min(since, window[index].since) }
             draft.add(chunk.readings, of: window[index].readings, at: chunk.position)
         }
         var call = ScoreCall(origin: isHistory ? HistoryLine.origin(of: log) : log, writer: caller, number: number)
-        let refs = draft.fill(&call)
+        let places = draft.fill(&call)
         if !detours.isEmpty {
             for part in call.parts { call.note(moves: detours[part.slot]?.moves ?? 0, of: part.slot) }
         }
         let deadline = now.advanced(byMicroseconds: isHistory ? limits.historyDeadline : limits.callDeadline)
         calls[number] = OpenCall(
-            owner: owner, chunks: chunks, refs: refs, parts: call.parts, deadline: owner.name == node ? nil : deadline,
+            owner: owner, chunks: added, places: places, parts: call.parts,
+            deadline: owner.name == node ? nil : deadline,
             overdueAt: since.advanced(byMicroseconds: isHistory ? limits.historyStalledAfter : limits.stalledAfter))
         return call
     }
@@ -93,31 +95,20 @@ extension IngestCore {
         let isAnswer = asked.parts.count == judged.count + moved.count && judgedCount == answer.verdicts.count
         guard isAnswer, let call = settle(number) else { return callFailed(number, .noAnswer, now) }
         queues[call.owner]?.failingSince = nil
-        var place = 0
-        var index = 0
-        for part in judged {
-            for reading in part.readings {
-                enter(answer.verdicts[place], at: call.refs[reading], &index)
-                place += 1
+        var places = call.places(among: judged)[...]
+        for chunk in call.chunks {
+            defer { places.removeFirst(chunk.readings.count) }
+            guard let index = window.index(at: chunk.position) else { continue }
+            unscoredReadings -= window.modify(at: index) { entry in
+                let count = entry.verdicts.set(chunk.readings, to: places, of: answer.verdicts)
+                entry.unscoredCount -= count
+                return count
             }
         }
         recordVerdicts(of: Set(call.chunks.map(\.position)).sorted())
         if !detours.isEmpty { for part in judged { arrived(part.slot) } }
         if !moved.isEmpty { follow(moved, call, now) }
         release(number, now)
-    }
-
-    /// - Parameter index: The entry index of the previous verdict, used as a lookup hint.
-    private mutating func enter(_ verdict: Verdict, at ref: ReadingPlace, _ index: inout Int) {
-        if index >= window.count || window[index].position != ref.position {
-            guard let found = window.index(at: ref.position) else { return }
-            index = found
-        }
-        window.modify(at: index) { entry in
-            entry.verdicts[Int(ref.reading)] = verdict
-            entry.unscoredCount -= 1
-        }
-        unscoredReadings -= 1
     }
 
     /// Retries the call's readings, but abandons those that lost two owners or have been failing for too long.

@@ -31,8 +31,9 @@ package struct IngestLimits: Hashable, Sendable {
     /// How long a small call waits for the readings that are being synced, in microseconds. A call costs as much as
     /// scoring several readings, and its verdicts need an append.
     package var callDelay: Int64 = 0
-    /// Maximum scored readings kept in memory for the store. The excess is read back from the log.
-    package var storingReadingsMax = 120_000
+    /// Maximum scored readings kept in memory for the store. The excess is read back from the log. At full speed,
+    /// about this many arrive while the store saves a large fleet's states.
+    package var storingReadingsMax = 240_000
     /// A transaction of this many readings waits for no more. Transactions of 1,000 rows measured an eighth of the
     /// throughput.
     package var commitReadingsMax = 20_000

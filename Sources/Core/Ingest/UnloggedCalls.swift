@@ -22,7 +22,7 @@ package struct UnloggedCalls: Sendable {
             guard let owner else { return nil }
             callsCount += 1
             var call = ScoreCall(origin: origin, writer: .unclaimed, number: CallNumber(callsCount))
-            var draft = CallDraft(capacity: readings.count)
+            var draft = CallDraft()
             draft.add(readings, of: batch, at: position)
             _ = draft.fill(&call)
             return (owner, call)

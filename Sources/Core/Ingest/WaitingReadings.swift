@@ -26,7 +26,7 @@ package struct WaitingReadings: Sendable {
     package mutating func confirm(_ owner: Owner) { seen[owner] = offered[owner] ?? seen[owner] }
 
     private mutating func call(to owner: Owner, in core: IngestCore, _ now: Moment) -> ScoreCall? {
-        var (draft, count) = (CallDraft(capacity: 0), 0)
+        var (draft, count) = (CallDraft(), 0)
         for index in core.window.firstIndex(atOrAfter: seen[owner] ?? .start)..<core.window.count {
             let entry = core.window[index]
             guard count < core.limits.callReadingsMax, now.microseconds(since: entry.since) >= Self.patience else {

@@ -4,7 +4,9 @@ import Telemetry
 
 /// What only an owner can tell of the reading that follows an anomaly: that it ends the alarm without a recovery, or
 /// shows a further fault (docs/develop/decisions/0067).
-struct AlarmTurn {
+///
+/// It is a class because nearly all readings have none, and a large nil is costly to pass around.
+final class AlarmTurn {
     /// In microseconds.
     private static let nextReadingAwaitedFor: Int64 = 600_000_000
 

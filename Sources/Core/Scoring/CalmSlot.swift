@@ -37,9 +37,7 @@ package struct CalmSlot: Sendable {
         if open.series.isEmpty, slot.holder == .me, max(slot.faults.dueAt, slot.watch.caughtUpAt) <= now {
             _ = slot.faults.beginCheck(now)
         }
-        let dueAt = open.replies.values.reduce(slot.faults.dueAt) {
-            min($0, $1.givenAt.advanced(byMicroseconds: SlotCore.repliesKept))
-        }
+        let dueAt = min(slot.faults.dueAt, open.replies.dueAt ?? slot.faults.dueAt)
         slot.state = .open(open)
         guard awaitsNothing, slot.holder == .me, now < dueAt, !slot.watch.look(now, under: names) else { return false }
         until = min(dueAt, now < slot.watch.caughtUpAt ? slot.watch.caughtUpAt : slot.watch.nextScan)

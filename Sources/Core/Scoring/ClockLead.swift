@@ -6,7 +6,7 @@ struct ClockLead: Hashable, Sendable {
     private var microseconds: Int64 = 0
 
     /// By how much more the wall clock has advanced since a series' last reading than time has passed.
-    static func leap(after state: borrowing SeriesState, to wall: Instant, _ now: Moment) -> Int64? {
+    @inline(__always) static func leap(after state: borrowing SeriesState, to wall: Instant, _ now: Moment) -> Int64? {
         let expected = state.lastHeard.advanced(byMicroseconds: now.microseconds(since: state.heardAt))
         let leap = wall.microseconds(since: expected)
         return leap > ReadingBatch.historyAge ? leap : nil

@@ -60,10 +60,4 @@ extension DetectorState {
             model.assess(reading.value, at: reading.time, isInvalid: isInvalid, state: &self), isLate: reading.isHistory
         )
     }
-
-    /// Gives a passing sensor's error the value of its `standIn`. It changes no state, but a call that is not `mutating`
-    /// would copy the whole state out of its box.
-    @inline(never) mutating func replaceError(_ reading: inout SeriesState.Arrival) {
-        if let value = standIn(at: reading.time) { reading.value = value }
-    }
 }

@@ -98,6 +98,21 @@ package struct ScoreCall: Hashable, Sendable {
         return UInt32(series.count)
     }
 
+    /// Gives an empty call all its readings.
+    /// - Parameter slots: That of each reading, in rising order.
+    mutating func fill(
+        slots: [Slot], series: [Series], seriesIndices: [UInt32], times: [Instant], values: [Double],
+        receivedAt: [Instant], positions: [LogPosition]
+    ) {
+        (self.series, self.seriesIndices, self.times) = (series, seriesIndices, times)
+        (self.values, self.receivedAt, self.positions) = (values, receivedAt, positions)
+        var start = 0
+        for index in slots.indices where index + 1 == slots.count || slots[index + 1] != slots[index] {
+            parts.append(Part(slot: slots[index], readings: start..<index + 1, start: positions[start]))
+            start = index + 1
+        }
+    }
+
     /// Appends a reading; slots must come in rising order.
     package mutating func append(
         slot: Slot, series: UInt32, time: Instant, value: Double, receivedAt: Instant, position: LogPosition

@@ -42,7 +42,7 @@ extension SeriesState {
     }
 
     /// Whether the reading was received just now, and the last one in what has since become the future.
-    func wasHeardBeforeClockStep(_ reading: Arrival) -> Bool {
+    @inline(__always) func wasHeardBeforeClockStep(_ reading: Arrival) -> Bool {
         guard let now = reading.arrivedAt else { return false }
         return now.microseconds(since: reading.receivedAt).magnitude <= Self.freshFor
             && lastHeard.microseconds(since: now) > ReadingAge.lateMin
@@ -104,7 +104,7 @@ extension SeriesState {
     }
 
     /// Whether the clock jumped ahead in the pause before a reading, which would mislead the rhythm.
-    func hasClockJumped(before reading: Arrival, _ now: Moment) -> Bool {
+    @inline(__always) func hasClockJumped(before reading: Arrival, _ now: Moment) -> Bool {
         guard !rhythm.isKnown || !isResumed, time != nil, let wall = reading.arrivedAt else { return false }
         return wall.microseconds(since: reading.receivedAt).magnitude <= Self.freshFor
             && ClockLead.leap(after: self, to: reading.receivedAt, now) != nil

@@ -118,7 +118,7 @@ package struct SeriesState: Hashable, Sendable {
         let turn = self.verdict.result == .anomaly ? AlarmTurn(from: self, of: series, by: reading, models) : nil
         var (verdict, isApart) = learnedVerdict(on: reading, of: series, &models)
         var measured = reading
-        detector.replaceError(&measured)
+        if detector.hasError(), let value = detector.standIn(at: reading.time) { measured.value = value }
         if let broken = check(measured, after: held, of: series, models.limits, &watched, now) {
             verdict = self.verdict(
                 on: measured.value, at: reading.time, breaking: broken.limit, isLate: reading.isHistory)
@@ -249,17 +249,13 @@ package struct SeriesState: Hashable, Sendable {
         isSilenceNoticed || vigil?.silence != nil || rhythm.isOverdue(now.microseconds(since: lastHeard))
     }
 
-    /// See `Indirect.fetch`.
-    mutating func fetch() -> UInt8 { _detector.fetch() &+ (isAwaited ? 1 : 0) }
+    @inline(__always) mutating func prefetchDetector() { _detector.prefetch() }
 
-    /// Scores a reading that cannot end a silence, which this series alone can tell for nearly all readings.
-    /// - Returns: nil, without scoring, if the device's other series must be consulted first.
-    mutating func judgeIfSurelyHeard(
-        _ reading: Arrival, of series: Series, _ models: inout ModelRegistry, now: Moment
-    ) -> Judged? {
+    /// Whether a reading cannot end a silence, which this series alone can tell for nearly all readings. It changes
+    /// nothing, but a call that is not `mutating` would copy the state.
+    @inline(__always) mutating func isSurelyHeard(by reading: Arrival) -> Bool {
         let pause = reading.receivedAt.microseconds(since: lastHeard).magnitude
-        guard !isSilenceNoticed, pause <= (isAwaited ? Self.noticedMin : SilenceTimeout.shortest) else { return nil }
-        return judge(reading, of: series, &models, now: now)
+        return !isSilenceNoticed && pause <= (isAwaited ? Self.noticedMin : SilenceTimeout.shortest)
     }
 
     /// Whether another owner may have reported a silence by `now`. It may have learned a different rhythm, and

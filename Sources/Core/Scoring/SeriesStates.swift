@@ -45,8 +45,19 @@ package struct SeriesStates: Sendable {
         }
     }
 
-    /// See `Indirect.fetch`. It changes nothing, but a call that is not `mutating` would copy the state.
-    mutating func fetch(_ series: Series) -> UInt8 { number(of: series).flatMap { states[$0]?.fetch() } ?? 0 }
+    /// The three steps of `StatePrefetch`. They change nothing, but a call that is not `mutating` would copy the slot.
+    @inline(__always) mutating func prefetchNumber(of key: SeriesKey) { numbers.prefetchNumber(of: key) }
+
+    @inline(__always) mutating func prefetchState(of key: SeriesKey) {
+        guard let number = numbers.likelyNumber(of: key) else { return }
+        numbers.prefetchSeries(number)
+        states.prefetchHead()
+        states.prefetch(number)
+    }
+
+    @inline(__always) mutating func prefetchDetector(of key: SeriesKey) {
+        if let number = numbers.likelyNumber(of: key) { states[number]?.prefetchDetector() }
+    }
 
     /// Adds a series that is not in the table.
     /// - Returns: Its number.
@@ -61,9 +72,7 @@ package struct SeriesStates: Sendable {
             next.append(Self.last)
             firsts.append(UInt32(number))
             devicesCount += 1
-            devicePlaces.insert(firsts.count - 1, hash: Self.hash(series.device)) {
-                Self.hash(numbers.series[Int(firsts[$0])].device)
-            }
+            devicePlaces.insert(firsts.count - 1, hash: Self.hash(series.device))
         }
         return number
     }

@@ -67,7 +67,7 @@ extension SlotCore {
 
     private func given(_ open: Open) -> SlotState {
         SlotState(
-            series: open.series.dictionary, replies: open.replies.mapValues(\.verdicts), tombstones: tombstones,
+            series: open.series.dictionary, replies: open.replies.byOrigin, tombstones: tombstones,
             awaitsRows: open.rowsAskedAt != nil)
     }
 

@@ -16,36 +16,21 @@ extension SlotCore {
         let ended = judge(call, part, &open, now, &models, awaitsModels, reply)
         // A tick would start the panels at a point of the history that depends on the machine's speed.
         if !call.history.isEmpty { open.beginWaitingPanels(now) }
-        state = .open(open)
+        contents.open = open
         return ended
     }
 
-    /// Leaves the slot cold until the caller puts the state back, so that its dictionaries are changed in place. Inlined,
-    /// the pattern match would keep a second reference alive, and every change would copy them.
-    @inline(never) mutating func takeOpen() -> Open? {
-        switch exchange(&state, with: .cold) {
-        case .open(let open): return open
-        case .warming(let warming): state = .warming(warming)
-        case .sealed(let sealed): state = .sealed(sealed)
-        case .cold: break
-        }
-        return nil
-    }
+    /// Leaves the slot cold until the caller puts the state back, so that its dictionaries are changed in place.
+    mutating func takeOpen() -> Open? { contents.open.take() }
 
     private mutating func judge(
         _ call: ScoreCall, _ part: ScoreCall.Part, _ open: inout Open, _ now: Moment, _ models: inout ModelRegistry,
         _ awaitsModels: Bool, _ reply: (Verdict) -> Void
     ) -> [SilenceEnd] {
-        let replies = open.replies.index(forKey: call.origin)
-        var given = replies.map { exchange(&open.replies.values[$0].verdicts, with: []) } ?? []
-        // The origin has moved past earlier positions, so drop their cached verdicts.
-        given.removeAll { $0.position < part.start }
-        if given.isEmpty, given.capacity > max(Self.spareVerdictsMax, 2 * part.readings.count) { given = [] }
-        given.reserveCapacity(given.count + part.readings.count)
+        var given = open.replies.take(of: call.origin, for: part)
         var ended: [SilenceEnd] = []
         // The cache is usually empty because most calls are not retries. It and the call are both in log order.
         let (knownCount, asker) = (given.count, CallOrigin(writer: call.writer, call: call.number))
-        open.fetchStates(of: call, part)
         var (next, row) = (0, ContextRow())
         for index in part.readings {
             let position = call.positions[index]
@@ -77,8 +62,7 @@ extension SlotCore {
         if knownCount > 0, given.indices.dropFirst().contains(where: { given[$0 - 1].position > given[$0].position }) {
             given.sort { $0.position < $1.position }
         }
-        let kept = Replies(givenAt: now, verdicts: given)
-        if let replies { open.replies.values[replies] = kept } else { open.replies[call.origin] = kept }
+        open.replies.keep(given, of: call.origin, at: now)
         return ended
     }
 
@@ -93,16 +77,17 @@ extension SlotCore {
         }
         if !open.cancelled.isEmpty, let end = open.cancelled.end(by: reading) { ended.append(end) }
         let known = open.series.number(of: series)
-        var judged = known.flatMap { open.series[at: $0]?.judgeIfSurelyHeard(arrival, of: series, &models, now: now) }
-        if judged == nil {
+        if known.flatMap({ open.series[at: $0]?.isSurelyHeard(by: arrival) }) != true {
             ended += open.endSilence(of: series, by: arrival, now)
-            let number = known ?? open.series.append(SeriesState(), for: series)
-            if known == nil, open.rowsAskedAt != nil { open.series[at: number]?.isAwaited = true }
-            judged = open.series[at: number]?.judge(arrival, of: series, &models, now: now)
         }
-        guard let judged else { return .unscored }
+        let number = known ?? open.series.append(SeriesState(), for: series)
+        if known == nil, open.rowsAskedAt != nil { open.series[at: number]?.isAwaited = true }
+        guard let judged = open.series[at: number]?.judge(arrival, of: series, &models, now: now) else {
+            return .unscored
+        }
         if judged.isReplacement { return Replacement(reading, judged.verdict).apply(to: &open, &faults, models) }
-        let verdict = judged.isNewest ? open.judgeTogether(reading, judged, row) : judged.verdict
+        let hasCompany = judged.isFirst || !open.panels.isEmpty || row.mayChange(judged.verdict.result)
+        let verdict = judged.isNewest && hasCompany ? open.judgeTogether(reading, judged, row) : judged.verdict
         if !judged.watched.isEmpty { faults.take(open.settled(judged.watched, after: verdict, row)) }
         let isUnpolled = verdict.isLate ? !arrival.isHistory : arrival.lag > ReadingBatch.historyAge
         if isUnpolled { faults.take(LateUpload.records(of: arrival, of: series, verdict, in: &open, &models)) }
@@ -150,40 +135,5 @@ extension SlotCore {
             bury(tombstone, in: &sealed.open, isNews: isNews)
             state = .sealed(sealed)
         }
-    }
-
-    mutating func forgetReplies(_ now: Moment) {
-        let isKept = { (replies: Replies) in replies.givenAt.advanced(byMicroseconds: Self.repliesKept) > now }
-        guard var open = takeOpen() else { return }
-        if !open.replies.values.allSatisfy(isKept) { open.replies = open.replies.filter { isKept($0.value) } }
-        state = .open(open)
-    }
-}
-
-extension SlotCore.Open {
-    /// The states of more series would push each other out of the processor's cache.
-    private static let fetchedMax = 64
-
-    /// Brings the states that a part needs into the processor's cache, all at once.
-    @inline(never) fileprivate mutating func fetchStates(of call: ScoreCall, _ part: ScoreCall.Part) {
-        var sum: UInt8 = 0
-        // A call numbers its series in the order of their first use.
-        var newest = -1
-        for index in part.readings.prefix(Self.fetchedMax) where call.seriesIndices[index] > newest {
-            newest = Int(call.seriesIndices[index])
-            sum &+= series.fetch(call.series[newest])
-        }
-        Self.keep(sum)
-    }
-
-    @_optimize(none) private static func keep(_ sum: UInt8) {}
-}
-
-extension ArraySlice<SlotCore.CachedVerdict> {
-    /// Searches the leading verdicts. One that this process run of the origin got is preferred to that of another run.
-    fileprivate func index(of reading: Reading, at position: LogPosition, _ writer: WriterID) -> Int? {
-        let same = prefix { $0.position == position }
-        return same.lastIndex { $0.reading == reading && $0.asker.writer == writer }
-            ?? same.firstIndex { $0.reading == reading }
     }
 }

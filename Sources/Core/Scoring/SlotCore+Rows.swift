@@ -35,16 +35,14 @@ extension SlotCore {
     /// Adds the expected range of the series' next reading and the end of its learning, if `reading` is still its newest.
     /// It changes nothing, but a call that is not `mutating` would copy the slot out of its array.
     package mutating func complete(_ reading: inout LiveReading, _ models: inout ModelRegistry) {
-        guard var open = takeOpen() else { return }
-        open.series[reading.series]?.complete(&reading, &models)
-        state = .open(open)
+        contents.open?.series[reading.series]?.complete(&reading, &models)
     }
 }
 
 extension SeriesState {
     fileprivate mutating func complete(_ reading: inout LiveReading, _ models: inout ModelRegistry) {
         guard time == reading.metric.time else { return }
-        reading.metric.expected = models.model(for: reading.metric.metric)?.expected(after: detector)
+        reading.metric.expected = models.rememberedModel(for: reading.metric.metric)?.expected(after: detector)
         reading.metric.learnsUntil = learnsUntil(as: reading.series, models)
     }
 }

@@ -9,10 +9,6 @@ extension SlotCore {
     package static let warmUpTimeout: Int64 = 3_000_000
     /// Retry interval for loading the store's rows after a slot opened without them, in microseconds.
     package static let warmRetry: Int64 = 5_000_000
-    /// How long verdicts are cached for retries, in microseconds. Callers give up much sooner.
-    package static let repliesKept: Int64 = 30_000_000
-    /// An emptied cache of verdicts keeps its memory up to this capacity, or twice what the next call needs.
-    static let spareVerdictsMax = 8
     /// Maximum tombstones in memory. Older ones remain in the store, where they apply to the origins' writes.
     package static let tombstonesMax = 1_024
     /// How long calls wait for this node's first ring, in microseconds, when the others have theirs already.
@@ -81,8 +77,7 @@ extension SlotCore {
     /// A slot that is scoring readings.
     package struct Open: Hashable, Sendable {
         package internal(set) var series = SeriesStates()
-        /// The latest verdicts sent to each origin, cached for retries.
-        var replies: [LogID: Replies] = [:]
+        var replies = VerdictCache()
         /// For each device with a panel, the series whose state carries it.
         var panels: [DeviceID: Series] = [:]
         var seats = ContextSeats()
@@ -115,28 +110,6 @@ extension SlotCore {
         package let to: Owner
         var open: Open
         let since: Moment
-    }
-
-    struct Replies: Hashable, Sendable {
-        var givenAt: Moment
-        /// In the order of positions.
-        var verdicts: [CachedVerdict]
-    }
-
-    /// A verdict sent to an origin. A log that lost its newest records reuses their positions, so a retry must match
-    /// the reading as well.
-    package struct CachedVerdict: Hashable, Sendable {
-        package let position: LogPosition
-        package let reading: Reading
-        package let verdict: Verdict
-        package internal(set) var asker: CallOrigin
-
-        package init(position: LogPosition, reading: Reading, verdict: Verdict, asker: CallOrigin = CallOrigin()) {
-            self.position = position
-            self.reading = reading
-            self.verdict = verdict
-            self.asker = asker
-        }
     }
 
     /// The origin's process run and the newest of its calls that got a verdict; the origin ignores older calls.
@@ -245,14 +218,7 @@ extension SlotCore.Open {
             series[name]?.unsaved.noteNews()
         }
         indexPanels()
-        for (origin, theirs) in state.replies {
-            let mine = replies[origin]?.verdicts ?? []
-            let newest = Dictionary((mine + theirs).map { ($0.key, $0.asker.call) }, uniquingKeysWith: max)
-            var taken: Set<SlotCore.CachedVerdict.Key> = []
-            var given = (mine + theirs).filter { newest[$0.key] == $0.asker.call && taken.insert($0.key).inserted }
-            given.sort { $0.position < $1.position }
-            replies[origin] = SlotCore.Replies(givenAt: now, verdicts: given)
-        }
+        replies.merge(state.replies, at: now)
         return ended.sorted { ($0.series, $0.start) < ($1.series, $1.start) }
     }
 
@@ -283,14 +249,4 @@ extension SlotCore.Open {
         pulls[owner] = SlotCore.Pull(askedAt: now, triesCount: (pulls[owner]?.triesCount ?? 0) + 1)
         return true
     }
-}
-
-extension SlotCore.CachedVerdict {
-    struct Key: Hashable {
-        let position: LogPosition
-        let reading: Reading
-        let writer: WriterID
-    }
-
-    var key: Key { Key(position: position, reading: reading, writer: asker.writer) }
 }

@@ -41,7 +41,7 @@ package import Telemetry
 /// 7. History is scored in its own order and marked late, so that it raises no alerts (`SeriesPast`).
 package struct SlotCore: Hashable, Sendable {
     package let slot: Slot
-    package internal(set) var state = State.cold
+    var contents = SlotContents()
     /// The slot's owner according to this node's ring.
     package internal(set) var holder = Holder.unknown
     /// Deletion times of recently deleted devices. Readings received earlier do not recreate them.
@@ -51,6 +51,11 @@ package struct SlotCore: Hashable, Sendable {
 
     package init(slot: Slot) {
         self.slot = slot
+    }
+
+    package internal(set) var state: State {
+        get { contents.state }
+        @inline(__always) set { contents.state = consume newValue }
     }
 
     package enum State: Hashable, Sendable {
@@ -155,7 +160,7 @@ package struct SlotCore: Hashable, Sendable {
             forget(tombstone, isNews: false)
             return []
         case .tick:
-            forgetReplies(now)
+            contents.open?.replies.forgetOld(now)
             return tick(now, &models)
         }
     }
@@ -192,10 +197,7 @@ package struct SlotCore: Hashable, Sendable {
     }
 
     /// The state of every series, for `latest`; nil while the slot is not open.
-    package var series: SeriesStates? {
-        guard case .open(let open) = state else { return nil }
-        return open.series
-    }
+    package var series: SeriesStates? { contents.open?.series }
 
     /// The device's metrics sorted by name, or none if the slot is not open.
     package func metrics(of device: DeviceID) -> [Metric] { series?.metrics(of: device).sorted() ?? [] }

@@ -131,7 +131,7 @@ extension SlotState {
         for _ in 0..<(try reader.readCount(of: "series", max: Self.rowsMax)) { try readSeries(&reader) }
         for _ in 0..<(try reader.readCount(of: "origins", max: Self.rowsMax)) {
             let origin = LogID(high: try reader.readUInt64(), low: try reader.readUInt64())
-            var given: [SlotCore.CachedVerdict] = []
+            var given: [CachedVerdict] = []
             for _ in 0..<(try reader.readCount(of: "replies", max: Self.rowsMax)) {
                 given.append(try Self.readCachedVerdict(&reader))
             }
@@ -159,12 +159,12 @@ extension SlotState {
             learned: known, usualInterval: usualInterval, isHeard: isHeard == 1)
     }
 
-    private static func readCachedVerdict(_ reader: inout ByteReader) throws(FormatError) -> SlotCore.CachedVerdict {
+    private static func readCachedVerdict(_ reader: inout ByteReader) throws(FormatError) -> CachedVerdict {
         let position = LogPosition(try reader.readUInt64())
         let name = try readName(&reader)
         let time = Instant(microseconds: try reader.readInt64())
         let value = try readValue(&reader)
-        return SlotCore.CachedVerdict(
+        return CachedVerdict(
             position: position, reading: Reading(series: name, time: time, value: value),
             verdict: try readVerdict(&reader))
     }

@@ -4,13 +4,13 @@ package import Telemetry
 package struct SlotState: Hashable, Sendable {
     package internal(set) var series: [Series: SeriesState]
     /// The latest verdicts sent to each origin, in log order, so that a retry gets the same ones.
-    package internal(set) var replies: [LogID: [SlotCore.CachedVerdict]]
+    package internal(set) var replies: [LogID: [CachedVerdict]]
     package internal(set) var tombstones: [DeviceID: Instant]
     /// Whether the slot opened without the store's rows and still needs them.
     package internal(set) var awaitsRows: Bool
 
     package init(
-        series: [Series: SeriesState] = [:], replies: [LogID: [SlotCore.CachedVerdict]] = [:],
+        series: [Series: SeriesState] = [:], replies: [LogID: [CachedVerdict]] = [:],
         tombstones: [DeviceID: Instant] = [:], awaitsRows: Bool = false
     ) {
         self.series = series

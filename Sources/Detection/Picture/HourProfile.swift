@@ -21,7 +21,7 @@ struct HourProfile: Hashable, Sendable {
     private static var unknown: SIMD2<Float> { SIMD2(1, -1) }
 
     /// Whether `usual` rests on enough days.
-    var isKnown: Bool { learned[Self.place(of: hour) / 24] >= Self.learnedMin && !usual.isEmpty }
+    @inline(__always) var isKnown: Bool { learned[Self.place(of: hour) / 24] >= Self.learnedMin && !usual.isEmpty }
 
     /// An hour is 2¹⁰ × 3,515,625 microseconds. The shift comes first and rounds down.
     static func hour(of local: Instant) -> Int64 { (local.microseconds >> 10) / 3_515_625 }

@@ -1,11 +1,11 @@
 package import Telemetry
 
 /// One version of a model that scores a metric.
-package indirect enum Model: Hashable, Sendable {
+package enum Model: Hashable, Sendable {
     /// A streaming model that scores a reading against its series' history. Starling trains these itself.
     case detector(Detector)
     /// A stateless, imported model that scores each value on its own.
-    case forest(ForestModel)
+    indirect case forest(ForestModel)
 
     package var id: ModelID {
         switch self {
@@ -76,9 +76,10 @@ package indirect enum Model: Hashable, Sendable {
 
     /// Converts an assessment to a verdict. Only a score strictly above the threshold is an anomaly.
     package func verdict(_ found: Detector.Assessment, isLate: Bool) -> Verdict {
-        let verdict = Verdict(
+        var verdict = Verdict(
             result: Detector.result(score: found.score), score: min(found.score, Detector.scoreMax),
             model: found.isError ? Detector.errorModel : id, isLate: isLate)
-        return found.reason == nil ? verdict : verdict.with(found.finding)
+        if found.reason != nil { verdict = verdict.with(found.finding) }
+        return verdict
     }
 }

@@ -1,6 +1,6 @@
 package import Telemetry
 
-/// Why a reading is an anomaly. It is indirect, so that the assessment of a normal reading fits into registers.
+/// Why a reading is an anomaly. It is indirect, so that the assessment of a normal reading is cheap to copy.
 package indirect enum AnomalyReason: Hashable, Sendable, CustomStringConvertible {
     /// One reading is off its forecast, in signed deviations. `hour` is set if that hour's usual value was used.
     case spike(deviations: Double, hour: Int?)

@@ -74,8 +74,8 @@ package struct ModelTrial: Hashable, Sendable {
             }
         }
         guard trainer.count >= Self.readingsCountMin else { return nil }
-        var trained = trainer.train(name: id.name, version: id.version, seed: seed)
-        trained.cycles = CycleForest(training: states, seed: seed)
+        let trained = trainer.train(name: id.name, version: id.version, seed: seed)
+            .with(CycleForest(training: states, seed: seed))
         self.init(trying: .detector(trained), on: samples, serving: serving, budget: budget)
     }
 

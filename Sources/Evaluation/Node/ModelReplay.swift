@@ -70,9 +70,8 @@ struct ModelReplay: Sendable {
         let serving = models.model(for: metric)
         guard let trial = ModelTrial(training: [sample], id: id, serving: serving, seed: random.next()) else { return }
         histories[index].version += 1
-        guard trial.isAccepted, case .detector(var trained) = trial.candidate else { return }
-        trained.cycles = cycles
-        models.activate(.detector(trained), for: metric)
+        guard trial.isAccepted, case .detector(let trained) = trial.candidate else { return }
+        models.activate(.detector(trained.with(cycles)), for: metric)
     }
 
     private mutating func planNext() {

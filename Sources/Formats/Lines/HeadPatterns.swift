@@ -41,7 +41,8 @@ struct HeadPatterns {
             NameTable.isEqual(.init(rebasing: $0[..<cut]), .init(rebasing: head[..<cut]))
                 && NameTable.isEqual(.init(rebasing: $0[(cut + 1)...]), .init(rebasing: head[end...]))
         }
-        return isMatch && !device.contains(where: Self.isMark) ? device : nil
+        let rest = device[LineByte.endOfText(in: device, from: 0)...]
+        return isMatch && !rest.contains(where: Self.isMark) ? device : nil
     }
 
     private static func isMark(_ byte: UInt8) -> Bool {

@@ -24,6 +24,8 @@ struct LineAssembler {
     private var patternsAndFields = PairTable(secret: NameHash.processSecret, reserving: 0)
     /// The metric of each pair of a pattern and a field.
     private var metrics: [Result<Int, LineFault>] = []
+    /// The pair that was found last. In many bodies, all lines have one.
+    private var last: (pattern: Int, field: Int, metric: Int)?
     /// The source that each series had last.
     private var sources: [UInt64] = []
     /// What the `MergeWatch` hears when the body ends.
@@ -172,8 +174,14 @@ struct LineAssembler {
     }
 
     private mutating func metric(of name: UnsafeRawBufferPointer, pattern: Int) -> Result<Int, LineFault> {
+        if let last, last.pattern == pattern, fieldNames.isName(last.field, equalTo: name) {
+            return .success(last.metric)
+        }
         let field = fieldNames.number(of: name, hash: hash(name))
-        if let known = patternsAndFields.known(pattern, field) { return metrics[known] }
+        if let known = patternsAndFields.known(pattern, field) {
+            if case .success(let metric) = metrics[known] { last = (pattern, field, metric) }
+            return metrics[known]
+        }
         do {
             let text = try heads[pattern]?.metric(ofField: LineHead.name(ofField: name)).text ?? ""
             metrics.append(collector.metrics.index(of: text).mapError { _ in .control })

@@ -48,7 +48,7 @@ struct LineScanner {
             skipBlanks()
             if current == LineByte.newline || current == LineByte.comment { continue }
             (line.index, line.timestamp, line.fault) = (newlines, nil, nil)
-            line.fields.removeAll(keepingCapacity: true)
+            while !line.fields.isEmpty { line.fields.removeLast() }
             if !line.texts.isEmpty { line.texts.removeAll(keepingCapacity: true) }
             line.head = head()
             skipBlanks()
@@ -63,7 +63,7 @@ struct LineScanner {
 
     private mutating func head() -> UnsafeRawBufferPointer {
         let start = position
-        while case let byte = current, byte != LineByte.space, byte != LineByte.newline {
+        while case let byte = nextMark(), byte != LineByte.space, byte != LineByte.newline {
             step(over: byte)
             if byte == LineByte.equals, current == LineByte.quote { skipQuotedTag() }
         }
@@ -93,7 +93,7 @@ struct LineScanner {
 
     private mutating func field(into line: inout Line) -> LineFault? {
         let start = position
-        while case let byte = current, byte != LineByte.equals, !Self.endsWord(byte) { step(over: byte) }
+        while case let byte = nextMark(), byte != LineByte.equals, !Self.endsWord(byte) { step(over: byte) }
         guard current == LineByte.equals, position > start else { return .field }
         let name = text(from: start)
         position += 1
@@ -139,6 +139,13 @@ struct LineScanner {
 
     private var current: UInt8 { byte(at: position) }
 
+    /// Skips ordinary text.
+    /// - Returns: The byte that follows it, which may be ordinary too.
+    @inline(__always) private mutating func nextMark() -> UInt8 {
+        position = LineByte.endOfText(in: body, from: position)
+        return current
+    }
+
     /// The end of the body reads as a newline.
     private func byte(at index: Int) -> UInt8 { index < body.count ? body[index] : LineByte.newline }
 
@@ -150,7 +157,7 @@ struct LineScanner {
 
     private mutating func word() -> UnsafeRawBufferPointer {
         let start = position
-        while !Self.endsWord(current) { position += 1 }
+        while !Self.endsWord(nextMark()) { position += 1 }
         return text(from: start)
     }
 
@@ -180,4 +187,20 @@ enum LineByte {
     static let comma: UInt8 = 0x2C
     static let equals: UInt8 = 0x3D
     static let backslash: UInt8 = 0x5C
+
+    /// Looks at eight bytes at a time (https://graphics.stanford.edu/~seander/bithacks.html#HasLessInWord).
+    /// - Returns: An index before which no byte is a comma, an equals sign, a backslash, a space or a control character.
+    @inline(__always) static func endOfText(in bytes: UnsafeRawBufferPointer, from start: Int) -> Int {
+        let ones: UInt64 = 0x0101_0101_0101_0101
+        var offset = start
+        while offset &+ 8 <= bytes.count {
+            let word = UInt64(littleEndian: bytes.loadUnaligned(fromByteOffset: offset, as: UInt64.self))
+            func find(_ mark: UInt8) -> UInt64 { (word ^ ones &* UInt64(mark)) &- ones }
+            let below = word &- ones &* UInt64(space + 1)
+            let marks = (below | find(comma) | find(equals) | find(backslash)) & ~word & ones << 7
+            guard marks == 0 else { return offset &+ marks.trailingZeroBitCount / 8 }
+            offset &+= 8
+        }
+        return offset
+    }
 }

@@ -11,7 +11,7 @@ package final class MergeWatch: Sendable {
 
     package init() {}
 
-    /// Records the sources of a body's series. One tight loop lets the processor fetch several of the table's buckets at once.
+    /// Records the sources of a body's series.
     /// - Parameter heard: Each `series` is an index into `all`.
     /// - Parameter label: The one label that makes up the source, if the protocol has such.
     /// - Returns: A warning for each series that had another source before. It rejects no readings.
@@ -19,12 +19,17 @@ package final class MergeWatch: Sendable {
         -> [Rejection]
     {
         let mixed = sources.withLock { sources in
-            heard.filter { source, series in
+            heard.indices.filter { index in
+                if index + Prefetch.lead < heard.count {
+                    sources.prefetch(all[heard[index + Prefetch.lead].series].key)
+                }
+                let (source, key) = (heard[index].source, all[heard[index].series].key)
+                guard sources[key] != source else { return false }
                 if sources.count >= Self.seriesMax { sources = KeyTable() }
-                return sources.updateValue(source, forKey: all[series].key) ?? source != source
+                return sources.updateValue(source, forKey: key) != nil
             }
         }
-        return Set(mixed.map(\.series)).sorted().map { Self.warning(of: all[$0], differingIn: label) }
+        return Set(mixed.map { heard[$0].series }).sorted().map { Self.warning(of: all[$0], differingIn: label) }
     }
 
     private static func warning(of series: Series, differingIn label: String?) -> Rejection {

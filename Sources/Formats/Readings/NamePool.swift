@@ -4,16 +4,17 @@ import Telemetry
 /// The distinct names of one kind in a body, checked on first sight and numbered from 0.
 struct NamePool<Name: ByteName> {
     private(set) var names: [Name] = []
+    private(set) var hashes: [UInt64] = []
     private var table = NameTable()
     /// Predicts the next name from the one that followed last time. Fleets report in rounds and devices list metrics in
     /// a fixed order, so a known name usually costs only one comparison.
     private var followers: [Int] = []
     private var last = 0
-    private let hash: NameHash
+    private let hash = NameHash(secret: NameHash.processSecret)
     private let bytesMax = Name.utf8CountMax
 
-    init(secret: UInt64, reserving count: Int) {
-        hash = NameHash(secret: secret)
+    init(reserving count: Int) {
+        hashes.reserveCapacity(count)
         names.reserveCapacity(count)
         followers.reserveCapacity(count)
         table.reserve(count)
@@ -48,6 +49,7 @@ struct NamePool<Name: ByteName> {
         guard let name = bytes.isPrintableASCII ? Name(unchecked: text) : Name(text) else { return .failure(.control) }
         table.add(bytes, hash: hash)
         names.append(name)
+        hashes.append(hash)
         followers.append(0)
         followers[last] = names.count - 1
         last = names.count - 1

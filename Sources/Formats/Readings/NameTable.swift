@@ -4,7 +4,6 @@ import Telemetry
 /// no `String`.
 struct NameTable {
     private struct Entry {
-        let hash: UInt64
         let start: Int
         let count: Int
     }
@@ -23,9 +22,7 @@ struct NameTable {
 
     /// The number of `name`, nil if it is new. `hash` is `NameHash` of it.
     func index(of name: UnsafeRawBufferPointer, hash: UInt64) -> Int? {
-        places.find(hash) { index in
-            entries[index].hash == hash && isName(index, equalTo: name)
-        }
+        places.find(hash) { isName($0, equalTo: name) }
     }
 
     func isName(_ index: Int, equalTo name: UnsafeRawBufferPointer) -> Bool {
@@ -38,9 +35,9 @@ struct NameTable {
 
     /// Adds a name that `index(of:)` did not find.
     mutating func add(_ name: UnsafeRawBufferPointer, hash: UInt64) {
-        entries.append(Entry(hash: hash, start: bytes.count, count: name.count))
+        entries.append(Entry(start: bytes.count, count: name.count))
         bytes.append(contentsOf: name)
-        places.insert(entries.count - 1, hash: hash) { entries[$0].hash }
+        places.insert(entries.count - 1, hash: hash)
     }
 
     /// The number of `name`, which is added if it is new.
@@ -101,9 +98,7 @@ struct PairTable {
             earliest[first] = pairs.count - 1
             return pairs.count - 1
         }
-        places.insert(pairs.count - 1, hash: SeededGenerator.mixed(pair ^ secret)) {
-            SeededGenerator.mixed(pairs[$0] ^ secret)
-        }
+        places.insert(pairs.count - 1, hash: SeededGenerator.mixed(pair ^ secret))
         return pairs.count - 1
     }
 

@@ -34,10 +34,9 @@ struct ReadingCollector {
         self.receivedAt = receivedAt
         self.stamp = stamp
         let count = min(byteCount / Self.readingByteCountUsual + 1, Self.reservedCountMax)
-        let secret = NameHash.processSecret
-        devices = NamePool(secret: secret, reserving: count)
-        metrics = NamePool(secret: secret, reserving: 0)
-        pairs = PairTable(secret: secret, reserving: count)
+        devices = NamePool(reserving: count)
+        metrics = NamePool(reserving: 0)
+        pairs = PairTable(secret: NameHash.processSecret, reserving: count)
         series.reserveCapacity(count)
         lastStamps.reserveCapacity(count)
         seriesIndices.reserveCapacity(count)
@@ -46,8 +45,8 @@ struct ReadingCollector {
     }
 
     /// The approximate size of one reading in a body, used to reserve capacity.
-    private static let readingByteCountUsual = 64
-    private static let reservedCountMax = 4096
+    private static let readingByteCountUsual = 48
+    private static let reservedCountMax = 8192
 
     var count: Int { values.count }
 
@@ -63,7 +62,8 @@ struct ReadingCollector {
 
     /// Drops spare capacity, because a batch stays in memory until it is stored.
     private static func tight<Element>(_ column: [Element]) -> [Element] {
-        column.capacity - column.count > spareCountMax ? column.withUnsafeBufferPointer { Array($0) } : column
+        let isLoose = column.capacity - column.count > max(spareCountMax, column.count / 4)
+        return isLoose ? column.withUnsafeBufferPointer { Array($0) } : column
     }
 
     private static let spareCountMax = 64
@@ -71,7 +71,9 @@ struct ReadingCollector {
     /// - Returns: nil for a series that the gate has no room for.
     mutating func seriesNumber(device: Int, metric: Int) -> Int? {
         if let known = pairs.known(device, metric) { return known }
-        let new = Series(device: devices.names[device], metric: metrics.names[metric])
+        let new = Series(
+            device: devices.names[device], metric: metrics.names[metric],
+            hashes: (devices.hashes[device], metrics.hashes[metric]))
         guard gate.hasRoom(for: new) else { return nil }
         series.append(new)
         lastStamps.append(.distantPast)

@@ -27,6 +27,8 @@ struct LiveFeed {
     }
 
     private var kept: [Entry] = []
+    /// What follows `kept`.
+    private var scored = ScoredCalls()
     /// The turns of alarms, each with the sequence number of the entry that came next.
     private var faults: ArraySlice<(before: UInt64, fault: AnomalyEpisode)> = []
     /// Series reported as silent and still silent. Bounded; the ends of further silences are ordinary readings.
@@ -39,36 +41,37 @@ struct LiveFeed {
 
     func isWatched(_ now: Moment) -> Bool { now < watchedUntil }
 
+    /// - Parameter told: The indices of readings that the feed has had already.
     mutating func note(_ call: ScoreCall, _ verdicts: VerdictBatch, but told: Set<Int> = []) {
-        let indices = (0..<min(call.count, verdicts.count)).filter { !verdicts.isLate[$0] && !told.contains($0) }
-        let shownFrom = Self.firstShown(among: indices, of: call)
-        for index in indices {
-            let series = call.series[Int(call.seriesIndices[index])]
-            let isTurn = !silent.isEmpty && silent.remove(series) != nil
-            let isAnomaly = verdicts.results[index] == .anomaly
-            if isAnomaly, anomalous.count < Self.keptMax { anomalous.insert(series) }
-            let isBack = !isAnomaly && !anomalous.isEmpty && anomalous.remove(series) != nil
-            guard index >= shownFrom || isTurn || isAnomaly || isBack else { continue }
-            let metric = LatestMetric(
-                metric: series.metric, value: call.values[index], verdict: verdicts[index], time: call.times[index],
-                isSilent: false)
-            kept.append(Entry(reading: LiveReading(series, metric), isTurn: isTurn, isBack: isBack))
-        }
-        noteGrowth()
+        scored.append(call, verdicts, but: told)
+        if scored.isFull { enterScored() }
+        Metronome.stir()
     }
 
-    /// The index from which a call's series fill an answer. No poll can get an ordinary reading before it.
-    private static func firstShown(among indices: [Int], of call: ScoreCall) -> Int {
-        guard indices.count > answerMax else { return 0 }
-        var seen = KeySet()
-        return indices.last { index in
-            seen.insert(call.series[Int(call.seriesIndices[index])].key)
-            return seen.count >= answerMax
-        } ?? 0
+    /// Call it before any other use of the buffer.
+    private mutating func enterScored() {
+        guard !scored.isEmpty else { return }
+        for (call, verdicts, indices, shownFrom) in scored.take(filling: Self.answerMax) {
+            for index in indices {
+                let isAnomaly = verdicts.results[index] == .anomaly
+                guard index >= shownFrom || isAnomaly || !silent.isEmpty || !anomalous.isEmpty else { continue }
+                let series = call.series[Int(call.seriesIndices[index])]
+                let isTurn = !silent.isEmpty && silent.remove(series) != nil
+                if isAnomaly, anomalous.count < Self.keptMax { anomalous.insert(series) }
+                let isBack = !isAnomaly && !anomalous.isEmpty && anomalous.remove(series) != nil
+                guard index >= shownFrom || isTurn || isAnomaly || isBack else { continue }
+                let metric = LatestMetric(
+                    metric: series.metric, value: call.values[index], verdict: verdicts[index],
+                    time: call.times[index], isSilent: false)
+                kept.append(Entry(reading: LiveReading(series, metric), isTurn: isTurn, isBack: isBack))
+            }
+            trim()
+        }
     }
 
     /// Records the newest row of a series that fell silent.
     mutating func note(silent row: LiveReading) {
+        enterScored()
         if silent.count < Self.keptMax { silent.insert(row.series) }
         kept.append(Entry(reading: row, isTurn: true))
         noteGrowth()
@@ -76,6 +79,7 @@ struct LiveFeed {
 
     /// Records the newest row of a watched series whose fault lasts, or has ended, without a new reading.
     mutating func note(standing row: LiveReading) {
+        enterScored()
         guard !row.metric.isSilent else { return note(silent: row) }
         if row.metric.verdict.result == .anomaly, anomalous.count < Self.keptMax { anomalous.insert(row.series) }
         kept.append(Entry(reading: row, isTurn: true))
@@ -84,12 +88,14 @@ struct LiveFeed {
 
     /// Records the newest row of a series whose silence ended with a late reading, which has no row of its own.
     mutating func note(heardAgain row: LiveReading) {
+        enterScored()
         guard silent.remove(row.series) != nil else { return }
         kept.append(Entry(reading: row, isTurn: true))
         noteGrowth()
     }
 
     mutating func note(turn fault: AnomalyEpisode) {
+        enterScored()
         faults.append((first + UInt64(kept.count), fault))
         if faults.count > Self.answerMax { faults.removeFirst() }
     }
@@ -99,9 +105,14 @@ struct LiveFeed {
         faults.reversed().prefix { $0.before >= cursor ?? .max }.reversed().map(\.fault)
     }
 
-    /// Has the news fetched soon. Trims the buffer only at twice its capacity, to amortise the cost.
+    /// Has the news fetched soon.
     private mutating func noteGrowth() {
         Metronome.stir()
+        trim()
+    }
+
+    /// Trims the buffer only at twice its capacity, to amortise the cost.
+    private mutating func trim() {
         if kept.count > 2 * Self.keptMax { forget(kept.count - Self.keptMax) }
     }
 
@@ -116,6 +127,7 @@ struct LiveFeed {
     mutating func changes(
         since cursor: UInt64?, now: Moment, complete: (inout LiveReading) -> Void = { _ in }
     ) -> LiveReply {
+        enterScored()
         if !isWatched(now) {
             forget(kept.count)
             silent = []

@@ -56,7 +56,7 @@ package struct CueRounds {
     private mutating func make(on owner: isolated Scoring, among peers: Peers) async {
         roundsCount += 1
         let (now, wall) = (owner.clock.moment, owner.clock.instant)
-        let (awaited, isWarming) = (owner.models.limits.situation.awaited, owner.isWarming)
+        let (awaited, isWarming) = (owner.models.limits.situation.awaited, owner.slots.isWarming)
         let every = awaited.isEmpty ? Self.roundsPerSurvey : 1
         for number in stride(from: roundsCount % every, to: Slot.count, by: every) {
             owner.cues.survey(owner.slots[number], &owner.models, now: now, at: wall)

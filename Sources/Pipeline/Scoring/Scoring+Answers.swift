@@ -117,7 +117,7 @@ extension Scoring {
         }
     }
 
-    package var devicesCount: Int { slots.indices.reduce(0) { $0 + slots.status(of: $1).devicesCount } }
+    package var devicesCount: Int { slots.devicesCount }
     package distributed func tally() async throws -> SeriesTally { SeriesTally(slots.statuses.map(\.seriesCount)) }
 
     /// Whether any slot still holds state to hand over.

@@ -9,7 +9,7 @@ extension Scoring {
 
     /// Flushes once, after waiting for any flush in progress.
     /// - Parameter maySkip: Whether more flushes follow, so that busy series of a large fleet may wait for them.
-    package func flush(maySkip: Bool = false) async { _ = await flushOnce(maySkip ? .due : .all) }
+    package func flush(maySkip: Bool = false) async { _ = await flushOnce(maySkip ? .later : .exactly) }
 
     /// Flushes until all changes made before the call are stored.
     /// - Parameter steadyWithin: Given for the pruner, which only has to learn which devices have reported. It treats all
@@ -19,7 +19,7 @@ extension Scoring {
         // A flush in progress has already taken its rows; they are stored by the time it ends.
         var left = Slot.count
         for _ in 0..<Self.settleFlushesMax where left > 0 {
-            guard let count = await flushOnce(steadyWithin.map { .activity(steadyWithin: $0) } ?? .all) else {
+            guard let count = await flushOnce(steadyWithin.map { .roughly(within: $0) } ?? .exactly) else {
                 return false
             }
             left -= count
@@ -27,10 +27,10 @@ extension Scoring {
         return left <= 0
     }
 
-    private func flushOnce(_ extent: StateSaving.Extent) async -> Int? {
+    private func flushOnce(_ need: HeardNeed) async -> Int? {
         while isFlushing { await withCheckedContinuation { flushWaiters.append($0) } }
         isFlushing = true
-        let told = await StateSaving.tellStore(extent, on: self)
+        let told = await StateSaving.tellStore(need, on: self)
         await learnDeletions()
         await welcomeReturned()
         isFlushing = false

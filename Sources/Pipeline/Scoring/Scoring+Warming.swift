@@ -48,18 +48,14 @@ extension Scoring {
 
     /// Returns when no slot of this node warms up any more, or when that takes long.
     package func waitUntilOpen() async {
-        guard isWarming, !isStopped else { return }
+        guard slots.isWarming, !isStopped else { return }
         await withCheckedContinuation { openWaiters.append($0) }
-    }
-
-    var isWarming: Bool {
-        slots.indices.contains { slots.status(of: $0).isWarming }
     }
 
     /// Checks the deadlines of slots, and detects silences. Visits every slot while a caller waits for one that warms up.
     package func tick() {
         let (now, names) = (clock.moment, names)
-        let isUrgent = (!pending.isEmpty || !openWaiters.isEmpty) && isWarming
+        let isUrgent = (!pending.isEmpty || !openWaiters.isEmpty) && slots.isWarming
         for index in slots.due(among: rota.turn(now, isUrgent: isUrgent), now, under: names) {
             let before = slots.status(of: index)
             guard StateLoading.tick(index, isLoading: before.awaitsRows && !before.isOpen, on: self) else { continue }
@@ -75,7 +71,9 @@ extension Scoring {
     }
 
     func resumeOpenWaiters() {
-        guard !openWaiters.isEmpty, isStopped || loading.progress.isLong(clock.moment) || !isWarming else { return }
+        guard !openWaiters.isEmpty, isStopped || loading.progress.isLong(clock.moment) || !slots.isWarming else {
+            return
+        }
         for waiter in openWaiters { waiter.resume() }
         openWaiters = []
     }

@@ -115,7 +115,7 @@ package distributed actor Scoring {
         var isPending = false
         var places = call.parts.indices  // A slice of the parts crashes the optimiser of Swift 6.3.
         var (rest, now): (ScoreCall.Part?, Moment) = (nil, clock.moment)
-        while let next = rest.take() ?? places.popFirst().map({ call.parts[$0] }) {
+        while let next = rest.take() ?? places.popFirst().map({ slots.approach(part: $0, of: call) }) {
             if !isPending, scoreIfOpen(call, next, now, into: &verdicts) {
                 let (done, left) = next.split(after: verdicts.count - next.readings.lowerBound)
                 if !done.readings.isEmpty { judged.append(done) }

@@ -28,6 +28,12 @@ struct SlotTable {
         }
     }
 
+    /// - Returns: The part of a call that is scored next.
+    mutating func approach(part index: Int, of call: ScoreCall) -> ScoreCall.Part {
+        StatePrefetch.advance(at: index, of: call, in: &all)
+        return call.parts[index]
+    }
+
     mutating func changeAll(_ change: (inout [SlotCore]) -> Void) {
         for index in indices { notes[index].forget() }
         change(&all)
@@ -41,6 +47,9 @@ struct SlotTable {
     }
 
     var statuses: [SlotStatus] { mutating get { indices.map { status(of: $0) } } }
+
+    var isWarming: Bool { mutating get { indices.contains { status(of: $0).isWarming } } }
+    var devicesCount: Int { mutating get { indices.reduce(0) { $0 + status(of: $1).devicesCount } } }
 
     /// The slots that have series.
     var filled: [Int] { mutating get { indices.filter { status(of: $0).seriesCount > 0 } } }

@@ -7,23 +7,6 @@ import Telemetry
 
 /// Moves an owner's states to the store.
 package struct StateSaving {
-    /// What a flush must store.
-    enum Extent: Equatable {
-        case all
-        /// Which devices have reported, and each state that a replay would not give.
-        case activity(steadyWithin: Int64)
-        /// The same, but for the busy series of a large fleet, which wait for a later flush.
-        case due
-
-        var heardNeed: HeardNeed {
-            switch self {
-            case .all: .exactly
-            case .activity(let time): .roughly(within: time)
-            case .due: .later
-            }
-        }
-    }
-
     /// Limits, names or models have changed, so a replay would judge the unsaved readings by the wrong ones.
     var hasNewRules = false
     private var held: HeldReadings?
@@ -45,9 +28,11 @@ package struct StateSaving {
 
     /// Writes the changes since the last flush, one row per series. Resumes at the slot where the last flush stopped, so
     /// that no slot starves.
+    /// - Parameter need: Only `exactly` saves the states that a replay would give. With `later`, the busy series of a large
+    ///   fleet wait too.
     /// - Returns: How many consecutive slots were flushed, but for series that the store does not know yet; nil if it failed.
-    static func tellStore(_ extent: Extent, on owner: isolated Scoring) async -> Int? {
-        if extent != .due { await owner.saving.held?.store() }
+    static func tellStore(_ need: HeardNeed, on owner: isolated Scoring) async -> Int? {
+        if need != .later { await owner.saving.held?.store() }
         // Silences go first: if a crash loses an end, it is detected again from the old row.
         await owner.tellSilences()
         await owner.tellFaults()
@@ -59,13 +44,12 @@ package struct StateSaving {
             for index in blind { owner.loading.ask(for: Slot(UInt16(index))) }
             await StateLoading.run(on: owner)
         }
-        let filled = statuses.map { $0.devicesCount > 0 }
         let count = statuses.reduce(0) { $0 + $1.seriesCount }
         owner.saving.seriesCount = count * Slot.count / max(sampledSlotsMin, statuses.count(where: \.isOpen))
         owner.silences.makeRoom(forSeries: count)
         let isSpared = count <= (owner.store as? any SparingStore)?.sparedSeriesMax ?? 0
         let hasNewRules = exchange(&owner.saving.hasNewRules, with: false)
-        let flushed = await flush(filled, isSpared && hasNewRules ? .all : extent, isSpared: isSpared, on: owner)
+        let flushed = await flush(isSpared && hasNewRules ? .exactly : need, isSpared: isSpared, on: owner)
         if flushed == nil, hasNewRules { owner.saving.hasNewRules = true }
         return flushed
     }
@@ -77,36 +61,35 @@ package struct StateSaving {
         do { try await owner.store.keep(scores) } catch { owner.models.putBack(scores) }
     }
 
-    /// - Parameter filled: Whether each slot has devices.
-    private static func flush(_ filled: [Bool], _ extent: Extent, isSpared: Bool, on owner: isolated Scoring) async
+    private static func flush(_ need: HeardNeed, isSpared: Bool, on owner: isolated Scoring) async
         -> Int?
     {
         let due = owner.saving.budget.takeDue(totalMax: RowTrail.totalMax)
         var (slotsCount, room, heard) = (0, Scoring.flushRowsMax, [DeviceID]())
-        while slotsCount < filled.count, room > 0 {
+        while slotsCount < Slot.count, room > 0 {
             var rows: [LatestRow] = []
-            while slotsCount < filled.count, rows.count < partRows {
+            while slotsCount < Slot.count, rows.count < partRows {
                 let (left, index) = (room - rows.count, owner.saving.nextSlot)
                 var waiting: StateReplay.Waiting?
-                if filled[index] {
-                    if isSpared, extent != .all, !due.contains(index) {
+                if owner.slots.status(of: index).seriesCount > 0 {
+                    if isSpared, need != .exactly, !due.contains(index) {
                         waiting = StateReplay.takeWaiting(in: &owner.slots[index], now: owner.clock.moment)
                     }
                     heard += waiting?.heard ?? []
                     rows += owner.slots[index].takeChanged(
                         atMost: left,
-                        maySkip: extent == .due && !due.contains(index) && Scoring.flushRowsMax - left >= rowsUsual,
+                        maySkip: need == .later && !due.contains(index) && Scoring.flushRowsMax - left >= rowsUsual,
                         of: waiting?.due)
                 }
                 owner.saving.budget.note(waiting?.readingsCount ?? 0, in: index)
                 // The current slot may have more changes.
                 guard rows.count < room else { break }
                 slotsCount += 1
-                owner.saving.nextSlot = (index + 1) % filled.count
+                owner.saving.nextSlot = (index + 1) % Slot.count
             }
             room -= rows.count
             let isWritten = await write(rows, on: owner)
-            guard await hear(exchange(&heard, with: []), extent, on: owner), isWritten else { return nil }
+            guard await hear(exchange(&heard, with: []), need, on: owner), isWritten else { return nil }
         }
         return slotsCount
     }
@@ -118,9 +101,9 @@ package struct StateSaving {
     }
 
     /// - Returns: false if the store is unavailable.
-    private static func hear(_ devices: [DeviceID], _ extent: Extent, on owner: isolated Scoring) async -> Bool {
+    private static func hear(_ devices: [DeviceID], _ need: HeardNeed, on owner: isolated Scoring) async -> Bool {
         guard let store = owner.store as? any SparingStore else { return true }
-        if (try? await store.hear(devices, extent.heardNeed)) != nil { return true }
+        if (try? await store.hear(devices, need)) != nil { return true }
         for (slot, own) in Dictionary(grouping: devices, by: Slot.init(of:)) {
             StateReplay.putBack(Set(own), in: &owner.slots[Int(slot.number)])
         }

@@ -16,8 +16,9 @@ package struct SeriesRoster: Sendable {
     /// The previous generation of `new`, dropped at the next rotation.
     private var previous = KeySet()
     private var turnedAt: UInt64 = 0
-    /// The number of reservations held by requests in flight.
-    private var reserved = 0
+    /// The new series of requests in flight, each with the number of its reservations. Those share one place.
+    private var reserved: [SeriesKey: Int] = [:]
+    private var lentCount = 0
     /// Whether the store's series were loaded. Until then they look new, so the limit is doubled to admit them.
     private var hasLearned = false
 
@@ -27,7 +28,8 @@ package struct SeriesRoster: Sendable {
     }
 
     package var count: Int { stored.count + new.count + previous.count }
-    package var isFull: Bool { count + reserved >= roomInAll }
+    package var isFull: Bool { spareCount <= 0 }
+    private var spareCount: Int { roomInAll - count - reserved.count - lentCount }
     private var roomInAll: Int { hasLearned || limit > Int.max / 2 ? limit : limit * 2 }
     /// Whether the series should be reloaded from the store.
     package var wantsUpdate: Bool { isFull || new.count >= newMax }
@@ -38,16 +40,43 @@ package struct SeriesRoster: Sendable {
 
     /// Reserves capacity for a new series in a message that is being parsed.
     /// - Returns: false if the limit is reached.
-    package mutating func reserve() -> Bool {
-        guard !isFull else { return false }
-        reserved += 1
+    package mutating func reserve(_ key: SeriesKey) -> Bool {
+        guard !isFull || reserved[key] != nil else { return false }
+        reserved[key, default: 0] += 1
         return true
     }
 
+    /// Reserves places for the next series of a large body, which may then be looked up together.
+    /// - Returns: false near the limit, where the places that turn out to be spare might keep another series out.
+    package mutating func lend() -> Bool {
+        guard spareCount >= Self.spareForLoans else { return false }
+        lentCount += Self.loan
+        return true
+    }
+
+    /// Ends a loan.
+    /// - Returns: Those of the series that are new. They are reserved now.
+    package mutating func repay(takenBy keys: [SeriesKey]) -> [SeriesKey] {
+        for key in keys {
+            stored.prefetch(key)
+            new.prefetch(key)
+        }
+        let taken = keys.filter { !isKnown($0) }
+        for key in taken { reserved[key, default: 0] += 1 }
+        lentCount -= Self.loan
+        return taken
+    }
+
+    package static let loan = 64
+    private static let spareForLoans = 16_384
+
     /// Releases a message's reservations once its series are admitted or refused.
-    package mutating func release(_ places: Int) { reserved -= min(places, reserved) }
+    package mutating func release(_ keys: [SeriesKey]) {
+        for key in keys { reserved[key] = reserved[key].flatMap { $0 > 1 ? $0 - 1 : nil } }
+    }
 
     package mutating func admit(_ key: SeriesKey) {
+        reserved[key] = nil
         if !isKnown(key) { new.insert(key) }
     }
 

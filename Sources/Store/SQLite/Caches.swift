@@ -16,6 +16,12 @@ struct SeriesCache {
 
     subscript(series: Series) -> Int64? { numbers.number(of: series).map { ids[$0] } }
 
+    /// The same for a batch, which takes a fraction of the time.
+    func ids(of series: [Series]) -> [Int64?] {
+        let found = numbers.numbers(of: series)
+        return found.map { $0.map { ids[$0] } }
+    }
+
     /// Adds a series that is not in the cache.
     mutating func insert(_ id: Int64, for series: Series) {
         // Bounds memory. A fleet larger than the cache causes extra lookups.

@@ -73,24 +73,22 @@ struct SQLiteCommitRows {
         return taken.map { ($0, $0.value.isFinite ? "the score is not a number" : "the value is not finite") }
     }
 
-    /// Sorts by series, time and value. The sort is stable, so the first of two duplicates stays.
-    mutating func sortWithoutDuplicates() {
-        rows.sort { ($0.series, $0.time, $0.value) < ($1.series, $1.time, $1.value) }
-        remove(
-            rows.indices.dropFirst().filter { index in
-                let (one, other) = (rows[index - 1], rows[index])
-                return (one.series, one.time, one.value) == (other.series, other.time, other.value)
-            })
-    }
+    /// The indices of the rows by series, time and value. Of two duplicates, the first stays.
+    private var order: [UInt32] { ReadingOrder.indices(of: rows.map { ($0.series, $0.time, $0.value) }) }
+
+    mutating func sortWithoutDuplicates() { rows = order.map { [rows] in rows[Int($0)] } }
 
     mutating func remove(_ indices: [Int]) {
         if !indices.isEmpty { rows.removeSubranges(RangeSet(indices, within: rows)) }
     }
 
-    /// The rows as blocks hold them. A normal reading's score keeps two places, which takes a byte instead of eight.
+    /// The rows as blocks hold them, in order and without duplicates.
+    ///
+    /// A normal reading's score keeps two places, which takes a byte instead of eight.
     var readings: [StoredReading] {
-        rows.map { row in
-            StoredReading(
+        order.map { index in
+            let row = rows[Int(index)]
+            return StoredReading(
                 series: row.series, time: row.time, value: row.value,
                 score: row.result == .normal ? ScoreColumn.cut(row.score) : row.score, model: row.model,
                 result: row.result, isLate: row.isLate, reason: row.reason < 0 ? nil : reasons[Int(row.reason)])

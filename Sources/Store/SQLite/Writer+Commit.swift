@@ -103,16 +103,18 @@ private struct SQLiteCommitStep {
         for (number, batch) in transaction.batches.enumerated() {
             var aside = transaction.reasonsAside(in: batch)
             let isStored = aside.isEmpty ? nil : Self.seriesStored(of: batch, aside: aside)
-            var series: [Int64?] = []
-            series.reserveCapacity(batch.readings.series.count)
-            for (index, one) in batch.readings.series.enumerated() {
+            var series = session.series.ids(of: batch.readings.series)
+            for index in series.indices where series[index] == nil || tombstones.mayCover || isStored != nil {
+                let one = batch.readings.series[index]
                 if try tombstones.cover(one.device, receivedAt: batch.readings.receivedAt) {
-                    series.append(nil)
+                    series[index] = nil
                     for reading in aside.keys where Int(batch.readings.seriesIndices[reading]) == index {
                         aside[reading] = nil
                     }
-                } else {
-                    series.append(isStored?[index] == false ? nil : try id(of: one, in: directory))
+                } else if isStored?[index] == false {
+                    series[index] = nil
+                } else if series[index] == nil {
+                    series[index] = try id(of: one, in: directory)
                 }
             }
             var models: [Int64] = []
@@ -146,7 +148,6 @@ private struct SQLiteCommitStep {
     private mutating func insert(_ rows: inout SQLiteCommitRows) throws(StoreError) {
         refusals += rows.takeUnstorable().map { Refusal(row: $0.row, reason: $0.reason) }
         let count = rows.rows.count
-        rows.sortWithoutDuplicates()
         for note in UnscoredTable.noting(rows.unscored, .sqlite) { try connection.run(note.sql, note.values) }
         let layout = try tables.layout(beforeStoring: count)
         var counts = PackedCounts()
@@ -166,6 +167,7 @@ private struct SQLiteCommitStep {
             }
         } else {
             var unknown = NewestTimes()
+            rows.sortWithoutDuplicates()
             if layout.isClosedToOlder {
                 rows.remove(try tables.duplicates(among: rows.readings, newest: &unknown, withRows: false))
             }
@@ -225,6 +227,8 @@ private struct Tombstones {
         lookUp =
             isNeeded ? try connection.statement("SELECT time FROM tombstones WHERE device = ?") : nil
     }
+
+    var mayCover: Bool { lookUp != nil }
 
     func cover(_ device: DeviceID, receivedAt: Instant) throws(StoreError) -> Bool {
         guard let lookUp else { return false }

@@ -10,11 +10,13 @@ package struct NameHash: Sendable {
     }
 
     /// The hash for Swift's own tables, which is several times faster than `Hasher`.
-    /// - Parameter seed: The table's own, or the hash of the name before.
     static func of(_ text: String, seed: Int) -> Int {
+        Int(truncatingIfNeeded: SeededGenerator.mixed(of(text) &+ UInt64(truncatingIfNeeded: seed)))
+    }
+
+    static func of(_ text: String) -> UInt64 {
         var text = text
-        let hash = text.withUTF8 { NameHash(secret: processSecret)(UnsafeRawBufferPointer($0)) }
-        return Int(truncatingIfNeeded: SeededGenerator.mixed(hash &+ UInt64(truncatingIfNeeded: seed)))
+        return text.withUTF8 { NameHash(secret: processSecret)(UnsafeRawBufferPointer($0)) }
     }
 
     package func callAsFunction(_ name: UnsafeRawBufferPointer) -> UInt64 {

@@ -7,6 +7,7 @@ extension UnsafeRawBufferPointer {
             if !Self.isPrintableASCII(start.loadUnaligned(fromByteOffset: offset, as: UInt64.self)) { return false }
             offset += 8
         }
+        if offset > 0 { return Self.isPrintableASCII(start.loadUnaligned(fromByteOffset: count - 8, as: UInt64.self)) }
         while offset < count {
             let byte = start.load(fromByteOffset: offset, as: UInt8.self)
             if byte < 0x20 || byte > 0x7E { return false }

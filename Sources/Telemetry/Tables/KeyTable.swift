@@ -6,7 +6,18 @@
 
     @inlinable package init() {}
 
-    @inlinable package func contains(_ key: SeriesKey) -> Bool { count > 0 && buckets[place(of: key.hash)].hash != 0 }
+    @inlinable package func contains(_ key: SeriesKey) -> Bool { self[key] != nil }
+
+    /// Look before `updateValue` where most values stay. A write takes the cache line away from the other cores.
+    @inlinable package subscript(key: SeriesKey) -> Value? {
+        guard count > 0, case let bucket = buckets[place(of: key.hash)], bucket.hash != 0 else { return nil }
+        return bucket.value
+    }
+
+    /// See `Prefetch`.
+    @inlinable package func prefetch(_ key: SeriesKey) {
+        if count > 0 { buckets.prefetch(Int(truncatingIfNeeded: key.hash) & (buckets.count - 1)) }
+    }
 
     /// - Returns: The value that the key had before.
     @inlinable @discardableResult

@@ -16,9 +16,9 @@ import Testing
     private static func offer(_ series: Series, to roster: inout SeriesRoster) -> Bool {
         let hash = series.key
         if roster.isKnown(hash) { return true }
-        guard roster.reserve() else { return false }
+        guard roster.reserve(hash) else { return false }
         roster.admit(hash)
-        roster.release(1)
+        roster.release([hash])
         return true
     }
 
@@ -30,6 +30,16 @@ import Testing
         #expect((0..<10).allSatisfy { Self.offer(Self.series($0), to: &roster) })
     }
 
+    @Test func aLoanHoldsPlacesOnlyForNewSeriesAndNoneIsGivenNearTheLimit() {
+        var roster = Self.roster(limit: 20_000)
+        #expect((0..<10).allSatisfy { Self.offer(Self.series($0), to: &roster) })
+        let isLent = roster.lend()
+        let taken = roster.repay(takenBy: (0..<13).map { Self.series($0).key })
+        let loans = (0..<1_000).count { _ in roster.lend() }
+        let rest = (13..<20_013).count { roster.reserve(Self.series($0).key) }
+        #expect(isLent && taken.count == 3 && rest > 16_000 && loans * SeriesRoster.loan + rest == 20_000 - 13)
+    }
+
     @Test func metricsCountAsDevicesDo() {
         var roster = Self.roster(limit: 3)
         let taken = (0..<10).filter { Self.offer(Self.series(1, "m\($0)"), to: &roster) }
@@ -39,11 +49,23 @@ import Testing
     /// Applies to one message and to many that are parsed concurrently.
     @Test func messagesCannotBringMoreThanThereIsRoomFor() {
         var roster = Self.roster(limit: 3)
-        var places = (0..<5).map { _ in roster.reserve() }
+        var places = (0..<5).map { roster.reserve(Self.series($0).key) }
         #expect(places == [true, true, true, false, false])
-        roster.release(3)
-        places = (0..<4).map { _ in roster.reserve() }
+        roster.release((0..<3).map { Self.series($0).key })
+        places = (5..<9).map { roster.reserve(Self.series($0).key) }
         #expect(places == [true, true, true, false], "what was not accepted took no place")
+    }
+
+    @Test func messagesThatBringTheSameSeriesShareItsPlaceUntilTheLastHasGone() {
+        var roster = Self.roster(limit: 2)
+        let (one, other, third) = (Self.series(1).key, Self.series(2).key, Self.series(3).key)
+        var places = [one, one, other, one, other, third].map { roster.reserve($0) }
+        roster.release([one, one])
+        roster.admit(other)
+        places.append(roster.reserve(third))
+        roster.release([one])
+        places.append(roster.reserve(third))
+        #expect(places == [true, true, true, true, true, false, false, true])
     }
 
     /// The store may be unavailable after a start, so series that it holds appear to be new.

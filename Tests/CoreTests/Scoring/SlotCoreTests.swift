@@ -125,7 +125,7 @@ struct SlotCoreTests {
         var core = openSlot()
         var models = Self.trainedModels()
         let first = core.handle(Self.score(1, [(10, 21), (20, 22)]), now: now, models: &models)
-        let later = now.advanced(byMicroseconds: SlotCore.repliesKept + 1)
+        let later = now.advanced(byMicroseconds: VerdictCache.kept + 1)
         _ = core.handle(.tick, now: later, models: &models)
         let again = core.handle(Self.score(2, [(10, 21), (20, 22)]), now: later, models: &models)
         #expect(Self.verdicts(again).map(\.isLate) == [true, false])

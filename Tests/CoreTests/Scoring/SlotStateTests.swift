@@ -106,7 +106,7 @@ struct SlotStateTests {
     }
 
     private static let origin = LogID(high: 0, low: 0)
-    private static let impossible = SlotCore.CachedVerdict(
+    private static let impossible = CachedVerdict(
         position: .start, reading: Reading(series: SlotBench.series, time: .epoch, value: 1),
         verdict: Verdict(result: .normal, score: 2, model: .none, isLate: false))
 }

@@ -42,7 +42,7 @@ import Testing
         var detector = Self.detector(devices: 64)
         let plain = try ModelDocument.encode(.detector(detector))
         let rows = (0..<200).map { Double($0 % 17) / 100 }
-        detector.cycles = CycleForest(forest: IsolationForest(fit: rows, features: 2, trees: 3, seed: 1))
+        detector = detector.with(CycleForest(forest: IsolationForest(fit: rows, features: 2, trees: 3, seed: 1)))
         let bytes = try ModelDocument.encode(.detector(detector))
         #expect(try ModelDocument.decode(bytes) == .detector(detector))
         var object = try #require(try JSONSerialization.jsonObject(with: Data(bytes)) as? [String: Any])

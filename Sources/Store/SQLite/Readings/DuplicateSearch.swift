@@ -49,6 +49,10 @@ extension ReadingTables {
         for segment in readings[...].segments {
             let (series, last) = (readings[segment.lowerBound].series, readings[segment.upperBound - 1].time)
             let known = newest[series]
+            guard readings[segment.lowerBound].time <= known else {
+                newest[series] = last
+                continue
+            }
             var suspects = readings[segment].within(Int64.min...known)
             var isNewest = last > known
             while !suspects.isEmpty, !(try search(&suspects, withRows: withRows, &found)) {}

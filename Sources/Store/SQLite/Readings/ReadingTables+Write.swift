@@ -34,7 +34,8 @@ extension ReadingTables {
         let (parts, through) = try nextParts(of: sources)
         var readings: [StoredReading] = []
         readings.reserveCapacity(parts.count * (SQLiteLimits.blockReadings + SQLiteLimits.blockReadingsMin))
-        for part in parts {
+        // In the order of the runs, a series' readings mostly need no sorting.
+        for part in parts.sorted(by: { $0.run < $1.run }) {
             let own = part.lastSeries <= through ? try take(part) : try self.readings(at: part) ?? []
             readings += own[..<own.firstIndex(past: { $0.series <= through })]
         }
@@ -63,21 +64,27 @@ extension ReadingTables {
     /// Puts each series that has enough readings into its blocks, and adds the others to a run.
     /// - Returns: How many readings of existing blocks were written again.
     private func distribute(_ readings: ArraySlice<StoredReading>, to run: inout Run) throws(StoreError) -> Int {
-        var (part, rewritten): ([StoredReading], Int) = ([], 0)
+        // The next part is `parted`, followed by the stretch from `start` on. Most parts are one stretch, and need no copy.
+        var (parted, start, rewritten): ([StoredReading], Int, Int) = ([], readings.startIndex, 0)
+        func insertPart(before end: Int) throws(StoreError) {
+            try insert(parted.isEmpty ? readings[start..<end] : (parted + readings[start..<end])[...], run: run.id)
+            (parted, start) = ([], end)
+        }
         for segment in readings.segments {
             guard segment.count < SQLiteLimits.blockReadingsMin else {
                 rewritten += try settle(readings[segment])
+                parted += readings[start..<segment.lowerBound]
+                start = segment.upperBound
                 continue
             }
-            part += readings[segment]
             (run.count, run.seriesCount) = (run.count &+ Int64(segment.count), run.seriesCount &+ 1)
             run.firstTime = min(run.firstTime, readings[segment.lowerBound].time)
             run.lastTime = max(run.lastTime, readings[segment.upperBound - 1].time)
-            guard part.count >= SQLiteLimits.blockReadings else { continue }
-            try insert(part[...], run: run.id)
-            part.removeAll(keepingCapacity: true)
+            if parted.count + segment.upperBound - start >= SQLiteLimits.blockReadings {
+                try insertPart(before: segment.upperBound)
+            }
         }
-        try insert(part[...], run: run.id)
+        try insertPart(before: readings.endIndex)
         return rewritten
     }
 
