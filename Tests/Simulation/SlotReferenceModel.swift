@@ -6,7 +6,8 @@ import Telemetry
 /// A reference model of a slot's state, simpler than the real code: each reading is applied once, in reply order.
 ///
 /// Only a reading newer than the last one of its series teaches the detector, so none can teach it twice. Of the values
-/// of the newest time, the one received last holds, unless it is a sensor's first error. The model moves between owners along with the real state.
+/// of the newest time, the one received last holds, unless it is a sensor's first error. The model moves between owners
+/// along with the real state.
 struct SlotReferenceModel {
     struct Expected {
         var time: Instant?
@@ -14,8 +15,8 @@ struct SlotReferenceModel {
         var verdict = Verdict.learning
         var lastHeard = Instant.epoch
         var detector = DetectorState()
-        /// The last receipt of a repeated reading. It counts only if the reading's cached verdict was gone.
-        var maybeHeard = Instant.epoch
+        /// Whether the last late reading was a sensor's error. No other owner learns that.
+        var wasLateError = false
 
         var age: ReadingAge? { time.map { ReadingAge(time: $0, heard: lastHeard) } }
 
@@ -71,6 +72,7 @@ struct SlotReferenceModel {
                 guard age.isNewer(than: mine) || (isWaiting && mine.time == age.time) else { continue }
             }
             series[name] = theirs
+            series[name]?.wasLateError = false
         }
         answers.take(other.answers)
     }
@@ -86,9 +88,9 @@ struct SlotReferenceModel {
         series = series.filter { $0.key.device != device || $0.value.lastHeard > time }
     }
 
-    /// - Parameter isToldLate: What the owner says. It decides only after a repeated reading, and for a sensor's error.
+    /// - Parameter isOvertaken: Whether a repeated reading with a later receipt has just been scored again.
     /// - Returns: the expected verdict, assuming that the reading was not scored before.
-    mutating func count(_ reading: Reading, receivedAt: Instant, by model: Model?, isToldLate: Bool = false) -> Verdict
+    mutating func count(_ reading: Reading, receivedAt: Instant, by model: Model?, isOvertaken: Bool = false) -> Verdict
     {
         if let deleted = tombstones[reading.series.device], receivedAt <= deleted {
             var stranger = Expected()
@@ -97,10 +99,13 @@ struct SlotReferenceModel {
         var expected = series[reading.series] ?? Expected()
         defer { series[reading.series] = expected }
         let isLate = isNothingNew(reading, receivedAt: receivedAt)
+        let isDuplicate = expected.time == reading.time && expected.value == reading.value
         expected.lastHeard = max(expected.lastHeard, receivedAt)
         var verdict = Self.judge(reading, isLate: isLate, by: model, &expected)
-        let mayStayLate = expected.maybeHeard > receivedAt || verdict.model == Detector.errorModel
-        if isLate, expected.yields(to: reading, receivedAt: receivedAt), !(mayStayLate && isToldLate) {
+        guard isLate else { return verdict }
+        let isError = verdict.model == Detector.errorModel && expected.detector.knowsErrors
+        let isFirstError = !isDuplicate && !exchange(&expected.wasLateError, with: isError) && isError
+        if expected.yields(to: reading, receivedAt: receivedAt), !isFirstError, !isOvertaken {
             verdict.isLate = false
             (expected.value, expected.verdict) = (reading.value, verdict)
         }
@@ -124,7 +129,6 @@ struct SlotReferenceModel {
             series[name]?.value = actual.value
             series[name]?.verdict = actual.verdict
         }
-        if mayRescore, let known = series[name]?.maybeHeard { series[name]?.maybeHeard = max(known, time) }
         guard let heard = series[name]?.lastHeard, let actual, actual.lastHeard == time, time > heard else { return }
         series[name]?.lastHeard = time
     }

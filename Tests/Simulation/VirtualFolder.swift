@@ -17,8 +17,6 @@ struct VirtualFolder {
     /// The process runs that wrote the log under its current id, oldest first. The last is the current writer.
     private(set) var lives: [WriterRun] = []
     private(set) var segments: [Segment]
-    /// The furthest trim so far.
-    private var trimmedBefore = LogPosition.start
     let segmentBytes: Int
     var limitBytes: Int
 
@@ -88,13 +86,7 @@ struct VirtualFolder {
     }
 
     mutating func trim(before position: LogPosition) {
-        trimmedBefore = max(trimmedBefore, position)
         while segments.count > 1, segments[1].base <= position { segments.removeFirst() }
-    }
-
-    /// Whether a trim that has been requested can remove a segment. An append may close the last one before it arrives.
-    func mayLose(_ segment: Int, storedThrough stored: LogPosition) -> Bool {
-        segment + 1 < segments.count ? segments[segment + 1].base <= stored : end <= stored && trimmedBefore < stored
     }
 
     /// Rewrites the remaining records under a new log id. Positions restart at 0 and gaps are preserved.
@@ -102,7 +94,7 @@ struct VirtualFolder {
         let shift = max(base, position)
         let records = segments.indices.flatMap { self.records(of: $0).map(\.record) }
         let oldEnd = end
-        (replaces, trimmedBefore) = (id, .start)
+        replaces = id
         id = newID
         lives = lives.suffix(1).map { WriterRun(writer: $0.writer, start: .start) }
         segments = []

@@ -115,7 +115,8 @@ extension World {
         _ life: VirtualNode.Life,
         at address: Address
     ) {
-        var answered: Set<Int> = []
+        // Within one event, only the next verdict shows whether a repeated reading was cached or scored again.
+        var (answered, repeatedAt) = (Set<Int>(), [Series: Instant]())
         for case .reply(let ticket, let part, let verdicts) in effects {
             guard let arrival = life.tickets[ticket] else { continue }
             let call = arrival.call
@@ -135,16 +136,17 @@ extension World {
                     number, at: .init(origin: arrival.log, position: call.positions[index]))
                 if isHeld || isNothingNew {
                     reference.hearAgain(reading, at: receivedAt, as: state.series?[name], mayRescore: isNothingNew)
+                    if isNothingNew { repeatedAt[name] = max(repeatedAt[name] ?? receivedAt, receivedAt) }
                     continue
                 }
-                let expected = reference.count(
-                    reading, receivedAt: receivedAt, by: model, isToldLate: verdicts[place].isLate)
+                let isOvertaken = repeatedAt[name] ?? receivedAt > receivedAt && verdicts[place].isLate
+                let expected = reference.count(reading, receivedAt: receivedAt, by: model, isOvertaken: isOvertaken)
                 if isFirst, verdicts[place] != expected {
                     problem("\(nodes[address.node].name) says \(verdicts[place]) of \(number), \(expected) is right")
                 }
                 guard scenario.isOrderly, !isHealed else { continue }
                 let unmoved = unmoved[part.slot, default: SlotReferenceModel()].count(
-                    reading, receivedAt: receivedAt, by: model, isToldLate: verdicts[place].isLate)
+                    reading, receivedAt: receivedAt, by: model)
                 if isFirst, verdicts[place] != unmoved {
                     problem("\(nodes[address.node].name) says \(verdicts[place]), a single owner \(unmoved)")
                 }

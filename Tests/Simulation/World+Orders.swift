@@ -93,7 +93,7 @@ extension World {
             for id in ids { nodes[address.node].life?.requests[id] = nil }
             return
         case .call(let owner, let call): return send(call, to: owner, from: address)
-        case .trim: return later(delay(50, 500_000), .disk(address, effect))
+        case .trim: return later(delay(50, RestoredStore.trimDelayMax), .disk(address, effect))
         default: break
         }
         // The remaining effects are those whose result the core waits for.
@@ -176,7 +176,7 @@ extension World {
         guard isAlive(address) else { return }
         let folder = nodes[address.node].folder
         switch order {
-        case .trim(let id, let position): if folders[folder].id == id { folders[folder].trim(before: position) }
+        case .trim(let id, let position): if folders[folder].id == id { trim(folder, before: position) }
         case .readLog(let purpose, let id, let start):
             // Reads occasionally fail for lack of memory or file descriptors.
             let isOutOfFiles = !isHealed && random.draw(below: 50) == 0

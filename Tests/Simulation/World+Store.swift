@@ -103,12 +103,12 @@ extension World {
 
     /// Restores the last backup, or empties the store if there is none.
     mutating func restore() {
-        hasRestored = true
         mayHaveDamage = true
         let before = store
         store = backup
         storeEpoch += 1
-        let held = numbersHeldForSure(rows: before)
+        restored = RestoredStore(before, at: now)
+        let held = RestoredStore.numbersHeldForSure(in: folders, rows: before)
         for number in truth.sent.indices where truth.isPromised[number] {
             let isThere = store.rows[number] != nil || store.quarantine.contains(number)
             let isDeleted =
@@ -117,26 +117,11 @@ extension World {
         }
     }
 
-    /// The readings on disk that no trim requested so far can remove.
-    private func numbersHeldForSure(rows: VirtualStore) -> Set<Int> {
-        var held: Set<Int> = []
-        for folder in folders {
-            let stored = rows.row(of: folder.id)?.position ?? .start
-            for segment in folder.segments.indices where !folder.mayLose(segment, storedThrough: stored) {
-                let syncedCount = folder.segments[segment].syncedCount
-                for found in folder.records(of: segment) {
-                    guard found.bytes.upperBound <= syncedCount, case .readings(_, let batch) = found.record else {
-                        continue
-                    }
-                    for index in 0..<batch.count {
-                        // A copy received before its device was deleted need not be recovered.
-                        let deleted = rows.tombstones[batch[index].series.device]
-                        if let deleted, batch.receivedAt <= deleted { continue }
-                        held.insert(Truth.number(of: batch.values[index]))
-                    }
-                }
-            }
-        }
-        return held
+    /// A trim that was requested before a restore also takes the last segment, if an append has closed that since.
+    mutating func trim(_ folder: Int, before position: LogPosition) {
+        let old = folders
+        folders[folder].trim(before: position)
+        for number in restored?.numbers(trimmedFrom: old, leaving: folders, at: now) ?? []
+        where store.rows[number] == nil && !store.quarantine.contains(number) { truth.lose(number) }
     }
 }

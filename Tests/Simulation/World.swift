@@ -39,7 +39,8 @@ package struct World {
     var badCommitsUntil = Moment(microseconds: .min)
     var splitUntil = Moment(microseconds: .min)
     var isHealed = false
-    var hasRestored = false
+    var restored: RestoredStore?
+    var hasRestored: Bool { restored != nil }
     /// Destroyed logs. Their unstored readings stay orphaned permanently.
     var lostLogs: Set<LogID> = []
     var hasCopied = false
