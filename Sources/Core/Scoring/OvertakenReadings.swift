@@ -25,7 +25,7 @@ package enum OvertakenReadings {
     /// - Parameter recorded: The stored faults of the last day. An owner that died may have left some without their true end.
     package static func take(
         _ points: [HistoryPoint], recorded: [AnomalyEpisode] = [], of series: Series, into slot: inout SlotCore,
-        _ models: ModelRegistry
+        _ models: ModelRegistry, at wall: Instant
     ) {
         guard var open = slot.takeOpen() else { return }
         defer { slot.state = .open(open) }
@@ -36,6 +36,15 @@ package enum OvertakenReadings {
             open.series[series]?.keepVigil { $0.missedBehind = last.time }
         }
         let waiting = state.vigil?.rechecks ?? []
+        // A reading that lies in the clock's future came before the step. No later reading's gap will ever contain it.
+        if let ahead = breaches.first(where: { $0.time.microseconds(since: max(time, wall)) > ReadingAge.lateMin }),
+            !waiting.contains(where: { $0.isBeforeStep && $0.from <= ahead.time })
+        {
+            open.series[series]?.suspect(
+                beforeStepFrom: ahead.time, LimitWatch(), firstSeen: waiting.last?.firstSeen ?? time)
+            open.series[series]?.keepVigil { $0.hasUnsavedSpan = true }
+            open.series[series]?.unsaved.noteNews()
+        }
         let scoredAfter = max(
             state.vigil?.afterImport?.lowerBound ?? .distantPast, state.vigil?.timeBeforeStep ?? .distantPast)
         let scored = points.filter { $0.result != .unscored && scoredAfter < $0.time }.map(\.time)

@@ -72,7 +72,7 @@ struct BackdatedTests {
         owner.commit([(owner.time(), 9)], &clock)
         #expect((clock == LogClock(reached: owner.time(), backdatedCount: 1, horizon: horizon)) == (days == 3))
         if crashes { owner = owner.restarted(after: 10, for: 30) }
-        OvertakenReadings.take(owner.stored, of: series, into: &owner.slot, owner.models)
+        OvertakenReadings.take(owner.stored, of: series, into: &owner.slot, owner.models, at: owner.time())
         owner.compare(for: 100)
         #expect(Set(owner.faults.map(\.value)) == [9])
     }

@@ -54,7 +54,7 @@ struct EqualTimeTests {
         owner.hear(4)
         owner.store(9, result)
         let series = Series(device: SlotBench.device, metric: Metric(unchecked: "t"))
-        OvertakenReadings.take(owner.stored, of: series, into: &owner.slot, owner.models)
+        OvertakenReadings.take(owner.stored, of: series, into: &owner.slot, owner.models, at: owner.time())
         owner.wait(60)
         #expect(owner.faults.map(\.value) == (result == .unscored ? [9] : []))
     }

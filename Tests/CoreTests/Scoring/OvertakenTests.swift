@@ -16,7 +16,7 @@ struct OvertakenTests {
         owner.store(9, ago: 600)
         owner.store(4, ago: breach.endedAgo)
         owner.stored.sort { $0.time < $1.time }
-        OvertakenReadings.take(owner.stored, of: series, into: &owner.slot, owner.models)
+        OvertakenReadings.take(owner.stored, of: series, into: &owner.slot, owner.models, at: owner.time())
         if restarts { owner = owner.restarted(after: 10, for: 30) }
         owner.compare(for: 200)
         #expect(Set(owner.faults.map(\.value)) == (breach.isFault ? [9] : []))
@@ -32,7 +32,7 @@ struct OvertakenTests {
         #expect(owner.hear(9, ago: 9_000)?.priority != nil)
         owner.hear(4, ago: 8_000)
         next.stored = owner.stored
-        OvertakenReadings.take(next.stored, of: series, into: &next.slot, next.models)
+        OvertakenReadings.take(next.stored, of: series, into: &next.slot, next.models, at: next.time())
         #expect(!OvertakenReadings.areKept(of: series, in: next.slot))
         var last = next.restarted(after: 10, for: 30)
         #expect(OvertakenReadings.areKept(of: series, in: next.slot))
@@ -48,7 +48,7 @@ struct OvertakenTests {
         owner.hear(4, ago: 8_000, isHistory: true)
         owner.hear(4)
         owner.models.limits = limits
-        OvertakenReadings.take(owner.stored, of: series, into: &owner.slot, owner.models)
+        OvertakenReadings.take(owner.stored, of: series, into: &owner.slot, owner.models, at: owner.time())
         owner.compare(for: 200)
         #expect(owner.faults == [])
     }
@@ -59,7 +59,7 @@ struct OvertakenTests {
         owner.hear(4)
         owner.store(9, ago: 5_000, .anomaly)
         owner.store(4, ago: 4_000, .normal)
-        OvertakenReadings.take(owner.stored, of: series, into: &owner.slot, owner.models)
+        OvertakenReadings.take(owner.stored, of: series, into: &owner.slot, owner.models, at: owner.time())
         owner.compare(for: 200)
         #expect(Set(owner.faults.map(\.value)) == [9])
     }

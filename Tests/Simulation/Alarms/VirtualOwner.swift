@@ -31,7 +31,7 @@ struct VirtualOwner {
             store.backdated.removeAll { done.contains($0.reading) }
             ended += own
         }
-        readSpans(in: &store, models)
+        readSpans(in: &store, models, at: wall)
         for (series, seen) in isRound ? store.firstSeen.sorted(by: { $0.key < $1.key }) : []
         where slot.series?[series] == nil {
             let stray = ListedSeries(id: 0, series, readingsCount: 0, firstSeen: seen, lastHeard: seen)
@@ -75,12 +75,13 @@ struct VirtualOwner {
         SeriesConditions(of: series, names, at: wall) { _ in slot }
     }
 
-    private mutating func readSpans(in store: inout AlarmRecords, _ models: ModelRegistry) {
+    private mutating func readSpans(in store: inout AlarmRecords, _ models: ModelRegistry, at wall: Instant) {
         guard !store.unscored.isEmpty, RollCall.states(of: slot) != nil else { return }
         for (series, span) in exchange(&store.unscored, with: [:]).sorted(by: { $0.key < $1.key }) {
             guard let times = OvertakenReadings.times(within: span, of: series, in: slot, models) else { continue }
             let points = store.history(of: series, from: times.lowerBound).filter { times.contains($0.time) }
-            OvertakenReadings.take(points, recorded: store.faults(of: series), of: series, into: &slot, models)
+            OvertakenReadings.take(
+                points, recorded: store.faults(of: series), of: series, into: &slot, models, at: wall)
             if !OvertakenReadings.areKept(of: series, in: slot) { store.unscored[series] = span }
         }
     }
