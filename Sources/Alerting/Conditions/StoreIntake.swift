@@ -52,7 +52,7 @@ struct StoreIntake {
         }
         takeFaults(&book, &step)
         book.editIncidents { $0.take(look, in: &$1, $2, &step) }
-        endRemoved(&book, &step)
+        Removals.endAlarms(by: look, &book, &step)
         word.endWhatIsOver(&book, &step)
         word.partBreaches(&book, &step)
     }
@@ -107,7 +107,8 @@ struct StoreIntake {
         episode = present
         if let end = episode.end,
             book.lines[line].contains(where: {
-                $0.isSame(episode) && word.denies(end, of: $0, book.context, step) && !isSilentAgain($0, after: end)
+                $0.isSame(episode) && word.denies(end, of: $0, book.context, step)
+                    && nextSilence(of: $0, after: end) == nil
             })
         {
             book.takeLatePeak(of: episode, in: line, &step)
@@ -116,16 +117,31 @@ struct StoreIntake {
                 book.hear(episode.with(end: nil), source, &step)
             }
         } else {
-            book.hear(episode, source, &step)
+            hearWithReturn(episode, source, &book, &step)
         }
         takeLimitSince(of: episode, &book, &step)
     }
 
-    /// Whether the silence that the owner repeats is a later one. This poll has that too, so it begins as the alarm's return.
-    private func isSilentAgain(_ entry: AlertEntry, after end: Instant) -> Bool {
+    /// Ends a silence and begins the next in one step. A return that is only held would be lost with this sender, and its
+    /// successor would tell of a recovery.
+    private func hearWithReturn(
+        _ episode: AnomalyEpisode, _ source: EpisodeSource, _ book: inout AlarmBook, _ step: inout Step
+    ) {
+        let line = AlertLine(episode)
+        let later = book.lines[line].compactMap { entry in
+            episode.end.flatMap { !entry.isOver && entry.isSame(episode) ? nextSilence(of: entry, after: $0) : nil }
+        }
+        book.hear(episode, source, &step)
+        guard let next = later.first, next.start > episode.start else { return }
+        hear(next, source, &book, &step)
+        book.release(HeldEpisode(line: line, start: next.start, until: step.moment), &step)
+    }
+
+    /// The silence that the owner repeats, if that is a later one which this poll has too. It is the alarm's return.
+    private func nextSilence(of entry: AlertEntry, after end: Instant) -> AnomalyEpisode? {
         guard entry.episode.kind == .silence, entry.alert.through < end, let start = entry.standing?.start, end <= start
-        else { return false }
-        return look.episodes.contains { $0.start == start && AlertLine($0) == AlertLine(entry.episode) }
+        else { return nil }
+        return look.episodes.first { $0.start == start && AlertLine($0) == AlertLine(entry.episode) }
     }
 
     /// Readings from before the clock went back end no present fault, and repeat none before their time.
@@ -223,32 +239,6 @@ struct StoreIntake {
         FaultRecords.recount(by: look, &book, &step)
     }
 
-    /// Ends the alarms that no reading will end: of deleted and retired devices, and of series that nobody watches.
-    private func endRemoved(_ book: inout AlarmBook, _ step: inout Step) {
-        let deletions = look.deletions
-        for line in book.lines.active where line.kind.isOfDevice {
-            for entry in book.lines[line] where !entry.isOver {
-                if let time = deletions[line.series.device], entry.isOlder(than: time, step) {
-                    book.end(entry, at: time, because: .deleted, saying: .deletion, &step)
-                } else if let last = look.retired[line.series.device],
-                    entry.alert.through.microseconds(since: last) <= Alert.aheadMax
-                {
-                    let relief = book.context.names.fittings.exit(of: line.series.device)?.takenOver
-                    book.end(
-                        entry, at: min(max(relief ?? step.time, last), step.time), because: .unwatched,
-                        saying: .retirement, &step)
-                } else if book.context.isDropped(line) {
-                    book.end(entry, at: step.time, because: .unwatched, &step)
-                } else if line.strand == .silenceOfSeries, book.context.isUnguarded(line.series),
-                    !entry.stands(at: step.moment, book.limits), entry.episode.finding.kind == .silence,
-                    book.lines[AlertLine(line.series, .anomaly)].allSatisfy({ $0.isOver || $0.episode.isWatchedFault })
-                {
-                    book.end(entry, at: step.time, because: .unwatched, saying: .removalOfLimit, &step)
-                }
-            }
-        }
-    }
-
     // MARK: Alerts older than the poll window
 
     private func follow(
@@ -289,11 +279,5 @@ extension AlertEntry {
     /// Whether the owner has seen the limit broken without a pause since before `time`.
     fileprivate func stood(before time: Instant) -> Bool {
         !isOver && episode.limitSince.map { $0 >= before?.episode.end ?? $0 } == true && standing?.start ?? time < time
-    }
-
-    /// Whether the fault began before this time of the flock's clock. A device's clock may be ahead.
-    fileprivate func isOlder(than time: Instant, _ step: Step) -> Bool {
-        let moment = step.moment.advanced(byMicroseconds: time.microseconds(since: step.time))
-        return alert.through.microseconds(since: time) < (knownSince < moment ? Alert.aheadMax : 0)
     }
 }

@@ -1,0 +1,13 @@
+import Simulation
+import Testing
+
+/// Pinned seeds in which a clock steps while an owner or a sender changes.
+@Suite struct RareClockSeedTests {
+    private func expectNoFinding(in world: OracleWorld) { #expect(world.findings + world.falseEnds == []) }
+
+    @Test func anUnscoredBreachOfAClockThatWasAheadIsTold() {
+        expectNoFinding(in: OracleWorld(seed: 2_240_210, hasReader: true, savesSeldom: true))
+    }
+
+    @Test func theNextSenderTellsNoRecoveryBetweenTwoSilences() { expectNoFinding(in: OracleWorld(seed: 1_888_713)) }
+}
