@@ -14,4 +14,10 @@ import Testing
         let world = PlantWorld(seed: seed)
         #expect(world.findings + world.falseEnds == [])
     }
+
+    /// Values beyond a milder limit follow the alarm of a graver one, and a brief return precedes another fault.
+    @Test(arguments: [2_240_461, 2_111_542, 2_026_660]) func aValueBeyondALimitContinuesItsAlarm(seed: UInt64) {
+        let world = PlantWorld(seed: seed)
+        #expect(world.findings + world.falseEnds == [])
+    }
 }

@@ -197,6 +197,12 @@ import Testing
         }
     }
 
+    @Test(arguments: [nil, .above, .below] as [Finding.Side?]) func fieldsHoldThePendingSide(side: Finding.Side?) {
+        var finding = Finding(parsing: "a rare value: 1")
+        finding.pendingSide = side
+        #expect(Finding(fields: finding.fields(), reason: finding.reason) == finding)
+    }
+
     @Test func aValueInATroubleIsNeverTakenForItsWords() {
         let name = "Dr. No {}. Restart it"
         let words: Wording = "Node \(name) is down. " + "New words. Restart it"

@@ -207,7 +207,7 @@ struct AlarmBook: Hashable, Sendable {
         let index = unsent.first { !entries[$0].alert.isVoid } ?? unsent.first
         guard limits.sameWithin > 0, let index else { return false }
         let all = entries.indices.filter { $0 != index && entries[$0].mayTake(entries[index], context, step) }
-        guard let old = all.max(by: { entries[$0].alert.through < entries[$1].alert.through }) else { return false }
+        guard let old = entries[index].taker(among: all, of: entries) else { return false }
         var entry = entries[old]
         if entry.fate == .muted, context.pauses.owes(entry) { entry.alert.deferred = entry.alert.through }
         entry.take(entries[index], step)

@@ -62,15 +62,18 @@ struct AlarmContext: Hashable, Sendable {
         return isPaused(Alert(early, fate: .unwanted), at: time) ? fault : early
     }
 
-    /// Notes `Finding.isWithinLimits`, so that no later change of a limit joins or parts the rows of the line.
+    /// Notes `Finding.isWithinLimits` and `pendingSide`, so that no later change of a limit joins or parts the rows of the line.
     func marked(_ episode: AnomalyEpisode, in line: [AlertEntry]) -> AnomalyEpisode {
-        guard episode.kind == .anomaly, !episode.isWatchedFault,
-            line.contains(where: { $0.episode.isWatchedFault || $0.episode.finding.isWithinLimits })
-        else { return episode }
+        guard episode.kind == .anomaly, !episode.isWatchedFault else { return episode }
         var marked = episode
-        marked.finding.isWithinLimits =
-            line.first { $0.episode.peak == episode.peak }?.episode.finding.isWithinLimits
-            ?? (knownLimits?.limits(of: episode.series, at: episode.peak).areBroken(by: episode.value) == false)
+        let known = line.first { $0.episode.peak == episode.peak }?.episode.finding
+        let broken = knownLimits?.limits(of: episode.series, at: episode.peak).filter { !$0.holds(episode.value) }
+        if line.contains(where: { $0.episode.isWatchedFault || $0.episode.finding.isWithinLimits }) {
+            marked.finding.isWithinLimits = known?.isWithinLimits ?? (broken?.isEmpty == true)
+        }
+        marked.finding.pendingSide =
+            marked.finding.isWithinLimits
+            ? nil : known?.pendingSide ?? broken?.first(where: \.states.isEmpty)?.finding(episode.value).side
         return marked
     }
 

@@ -14,8 +14,7 @@ extension AlertEntry {
         if let end = episode.end, new.episode.start >= end {
             let end = context.leap.carried(end, to: new.episode.start)
             return !episode.isOnOtherSide(of: new.episode) && new.episode.begins(within: limits.sameWithin, after: end)
-                && !isFarExceeded(by: new.episode, limits)
-                && (!episode.isOtherFault(than: new.episode) || breaksMilderLimit(new.episode, context))
+                && !isFarExceeded(by: new.episode, limits) && !episode.isOtherFault(than: new.episode)
         }
         guard let end = new.episode.end, end <= episode.start,
             episode.isWatchedFault || !context.isOnOtherSide(episode.value, of: new.episode)
@@ -23,12 +22,15 @@ extension AlertEntry {
         return episode.start.microseconds(since: end) < limits.sameWithin && !episode.isOnOtherSide(of: new.episode)
     }
 
-    /// Whether an unusual value is beyond another limit on this alarm's side, whose `for` still runs.
-    private func breaksMilderLimit(_ new: AnomalyEpisode, _ context: AlarmContext) -> Bool {
-        guard !new.isWatchedFault, episode.ending == nil || episode.ending == .swung else { return false }
-        return context.valueLimits.limits(of: episode.series, at: new.peak).contains {
-            $0.states.isEmpty && !$0.holds(new.value) && $0.finding(new.value).side == episode.limitSide
+    /// The latest of the alarms that may take this episode. One that began after it is passed over if that is another
+    /// fault than an earlier alarm, because the episode then belongs to the earlier.
+    func taker(among places: [Int], of line: [AlertEntry]) -> Int? {
+        let earlier = places.map { line[$0].episode }.filter { $0.start <= episode.start }
+        let fitting = places.filter { place in
+            line[place].episode.start < episode.end ?? .distantFuture
+                || !earlier.contains { $0.isOtherFault(than: line[place].episode) }
         }
+        return fitting.max { line[$0].alert.through < line[$1].alert.through }
     }
 
     /// Whether `new` is an alarm of its own that began after this one had ended, and is active. If it was active under an

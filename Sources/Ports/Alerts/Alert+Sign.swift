@@ -67,8 +67,9 @@ extension AnomalyEpisode {
     package func isOtherFault(than other: AnomalyEpisode) -> Bool {
         if isWatchedFault, other.finding.isWithinLimits { return true }
         let isLimitGone = ending != nil && ending != .swung
-        if limitSide != nil, !other.isWatchedFault, isLimitGone || finding.isBroken(by: other.value) != true {
-            return true
+        if limitSide != nil, !other.isWatchedFault {
+            if !isLimitGone, other.finding.pendingSide == limitSide { return false }
+            if isLimitGone || finding.isBroken(by: other.value) != true { return true }
         }
         guard let own = usual.first, let others = other.usual.first else { return false }
         return !own.overlaps(others)

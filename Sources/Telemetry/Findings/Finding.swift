@@ -142,6 +142,8 @@ package struct Finding: Hashable, Sendable {
     package var isUnconfirmed = false
     /// The value is only unusual. An alarm of a limit came before it, but it broke no limit of its own time.
     package var isWithinLimits = false
+    /// The value is only unusual so far: it is beyond a limit on this side, whose `for` still runs.
+    package var pendingSide: Side?
     package var isOverdue = false
     /// One series is silent while its device goes on.
     package var isOfSeries = false

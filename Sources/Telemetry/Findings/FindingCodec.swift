@@ -21,7 +21,8 @@ private enum FindingCodec {
         out.write(one.priority?.rawValue ?? .max)
         out.put(flags: [
             one.isRate, one.isUnconfirmed, one.isOfSeries, one.isDeleted, one.isUnwatched, one.isRetired,
-            one.translations != nil, one.isWithinLimits, one.isOverdue,
+            one.translations != nil, one.isWithinLimits, one.isOverdue, one.pendingSide == .above,
+            one.pendingSide == .below,
         ])
         out.put(some: [
             one.value, one.bound, one.edge, one.expected, one.distance, one.deviations, one.times, one.seconds,
@@ -68,6 +69,7 @@ private enum FindingCodec {
         (one.isRate, one.isUnconfirmed, one.isOfSeries) = (flags.contains(0), flags.contains(1), flags.contains(2))
         (one.isDeleted, one.isUnwatched, one.isRetired) = (flags.contains(3), flags.contains(4), flags.contains(5))
         (one.isWithinLimits, one.isOverdue) = (flags.contains(7), flags.contains(8))
+        one.pendingSide = flags.contains(9) ? .above : flags.contains(10) ? .below : nil
         let numbers = try Dictionary(uniqueKeysWithValues: zip(from.places(), from.numbers()))
         (one.value, one.bound, one.edge, one.expected, one.distance) = (
             numbers[0], numbers[1], numbers[2], numbers[3], numbers[4]
