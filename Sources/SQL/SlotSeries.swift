@@ -3,6 +3,9 @@ import Telemetry
 
 /// The series of slots, whether or not an owner has saved their states.
 package enum SlotSeries {
+    /// From this many slots on, SQLite reads all series in the order of its file. By the index, each takes three reads of a page.
+    private static let scannedMin = Slot.count / 16
+
     /// - Parameter pending: A join that gives `pending.readings`, the count that `series.readings` still lacks.
     package static func list<Connection: SQLConnection>(
         _ slots: [Slot], pending: String? = nil, _ connection: Connection
@@ -10,12 +13,16 @@ package enum SlotSeries {
         let dialect = connection.dialect
         let isRetired = RetiredDevices.isRetired(dialect)
         let (isListed, values) = condition(for: slots, dialect)
+        let tables =
+            dialect == .sqlite && slots.count >= scannedMin
+            ? "series NOT INDEXED CROSS JOIN devices NOT INDEXED"
+            : "devices \(dialect.indexed(by: "devices_by_slot")) CROSS JOIN series"
         let sql = """
             SELECT series.id, devices.name, series.metric,
                 series.readings \(pending == nil ? "" : "+ coalesce(pending.readings, 0)"),
                 devices.first_seen, devices.last_heard, \(isRetired),
                 CASE WHEN \(isRetired) THEN (SELECT time FROM \(dialect.savedRows) WHERE latest.series = series.id) END
-            FROM devices \(dialect.indexed(by: "devices_by_slot")) CROSS JOIN series \(pending ?? "")
+            FROM \(tables) \(pending ?? "")
             WHERE devices.slot \(isListed) AND series.device = devices.id
             """
         return try connection.select(sql, values) { row in

@@ -52,8 +52,8 @@ package struct RollCall: Sendable {
     private var sheets = [Sheet?](repeating: nil, count: Slot.count)
     private var roundsCount = 0
 
-    /// About this many series are listed at once.
-    private static let pageSeries = 50_000
+    /// About this many series are listed at once. The embedded store reads all its series for each page.
+    private static let pageSeries = 350_000
 
     package init() {}
 

@@ -18,6 +18,8 @@ package struct MissedSearch {
     private static let pausePerListing: Int64 = 100
     private static let spansPerPage = 500
     private static let questionsPerQuery = 1_000
+    /// After about this many series, waiting readings get their verdicts.
+    private static let calledAtOnce = 20_000
 
     /// Runs until it is cancelled.
     package static func run(on owner: isolated Scoring) async {
@@ -49,17 +51,7 @@ package struct MissedSearch {
         for page in pages where Self.mayAsk(owner) {
             let begin = owner.clock.moment
             guard let listed = try? await owner.store.series(in: page) else { continue }
-            let places = Dictionary(grouping: listed.indices) { Slot(of: listed[$0].series.device) }
-            var questions: [RollCall.Question] = []
-            for slot in page where owner.slots.status(of: Int(slot.number)).isLoaded {
-                guard let own = places[slot] else {
-                    roll.call(empty: slot)
-                    continue
-                }
-                questions += roll.call(
-                    own.map { listed[$0] }, in: owner.slots[Int(slot.number)],
-                    now: owner.clock.moment, at: owner.clock.instant)
-            }
+            let questions = await call(page, listed, on: owner)
             spent += owner.clock.moment.microseconds(since: begin)
             // Stores keep the readings of neighbouring series together.
             let order = questions.indices.sorted { questions[$0].listed.id < questions[$1].listed.id }
@@ -92,6 +84,33 @@ package struct MissedSearch {
             }
             if !done.isEmpty { try await owner.store.forget(backdated: done) }
         } while page.count == SlotCore.pointsMax
+    }
+
+    private mutating func call(_ page: [Slot], _ listed: [ListedSeries], on owner: isolated Scoring) async
+        -> [RollCall.Question]
+    {
+        let places = await Self.places(in: listed)
+        var (questions, count) = ([RollCall.Question](), 0)
+        for slot in page {
+            if count >= Self.calledAtOnce {
+                count = 0
+                await Task.yield()
+            }
+            guard owner.slots.status(of: Int(slot.number)).isLoaded else { continue }
+            guard let own = places[slot] else {
+                roll.call(empty: slot)
+                continue
+            }
+            count += own.count
+            questions += roll.call(
+                own.map { listed[$0] }, in: owner.slots[Int(slot.number)], now: owner.clock.moment,
+                at: owner.clock.instant)
+        }
+        return questions
+    }
+
+    @concurrent private static func places(in listed: [ListedSeries]) async -> [Slot: [Int]] {
+        Dictionary(grouping: listed.indices) { Slot(of: listed[$0].series.device) }
     }
 
     /// Formulas need every unscored operand, also one that is older than its series' state.
@@ -137,8 +156,8 @@ package struct MissedSearch {
                 of: series, from: times.lowerBound, to: to, after: page.last,
                 limit: SlotCore.pointsMax)
             let recorded = page.allSatisfy { $0.result == .unscored } ? [] : try await owner.store.faults(lastDay)
-            _ = take(page, of: series, on: owner) { slot, models, _ in
-                OvertakenReadings.take(page, recorded: recorded, of: series, into: &slot, models)
+            _ = take(page, of: series, on: owner) { slot, models, clock in
+                OvertakenReadings.take(page, recorded: recorded, of: series, into: &slot, models, at: clock.instant)
                 return []
             }
         } while page.count == SlotCore.pointsMax

@@ -18,6 +18,28 @@ enum SQLiteDeviceListing {
         return try rows(select, connection)
     }
 
+    /// The same page in one query, without the counts.
+    static func metrics(after: DeviceID?, limit: Int, _ connection: SQLiteConnection) throws(StoreError)
+        -> [DeviceMetrics]
+    {
+        let select = try connection.prepare(
+            """
+            SELECT devices.id, name, \(RetiredDevices.isRetired(.sqlite)), metric
+            FROM devices LEFT JOIN series ON series.device = devices.id WHERE name > ? ORDER BY name, metric
+            """)
+        try select.bind(after?.text ?? "", 1)
+        var (devices, last) = ([DeviceMetrics](), Int64?.none)
+        while try select.step() {
+            if exchange(&last, with: select.int64(0)) != select.int64(0) {
+                guard devices.count < min(limit, SQLLimits.answerRowsMax) else { break }
+                let device = DeviceID(unchecked: select.text(1))
+                devices.append(DeviceMetrics(device: device, metrics: [], isRetired: select.int64(2) != 0))
+            }
+            if !select.isNull(3) { devices[devices.count - 1].metrics.append(Metric(unchecked: select.text(3))) }
+        }
+        return devices
+    }
+
     static func one(_ device: DeviceID, _ connection: SQLiteConnection) throws(StoreError) -> DeviceRow? {
         let select = try connection.prepare("\(columns) WHERE name = ?")
         try select.bind(device.text, 1)

@@ -175,6 +175,12 @@ package final class SQLiteStore: ReadingStore, ModelStore, AlertStore, FaultStor
         }
     }
 
+    package func deviceMetrics(after: DeviceID?, limit: Int) async throws(StoreError) -> [DeviceMetrics] {
+        try await read("reading the metrics of devices") { connection in
+            try SQLiteDeviceListing.metrics(after: after, limit: limit, connection)
+        }
+    }
+
     package func device(_ device: DeviceID) async throws(StoreError) -> DeviceRow? {
         try await read("reading device \(device)") { connection in
             try SQLiteDeviceListing.one(device, connection)

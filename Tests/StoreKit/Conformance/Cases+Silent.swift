@@ -116,6 +116,8 @@ extension ConformanceCase {
         try #require(listed.map(\.series) == Array(all.prefix(3)))
         #expect(listed.map(\.readingsCount) == [3, 1, 1] && !listed.contains(where: \.isRetired))
         #expect(try await store.series(in: []) == [])
+        let most = (0..<Slot.count).map { Slot(UInt16($0)) }.filter { $0 != Slot(of: all[3].device) }
+        #expect(try await store.series(in: most).sorted { $0.series < $1.series } == listed)
 
         let ids = listed.map(\.id)
         let firsts = try await store.firstTimes(after: [
