@@ -43,6 +43,9 @@ let compact: [SwiftSetting] = [.unsafeFlags(["-Osize"], .when(configuration: .re
 let testable: [SwiftSetting] = [.unsafeFlags(["-enable-testing"], .when(configuration: .release))]
 /// Other targets may inline a core's small functions and specialise its generic ones.
 let inlinedByOthers: [SwiftSetting] = [.unsafeFlags(["-cross-module-optimization"], .when(configuration: .release))]
+/// The same for all functions of `Telemetry`, whose small types every stage handles for each reading.
+let inlinedWhole: [SwiftSetting] =
+    isFuzzing ? inlinedByOthers : [.unsafeFlags(["-enable-cmo-everything"], .when(configuration: .release))]
 
 let testedInside: Set = [
     "Detection", "Gate", "HTTPAPI", "HTTPServer", "Lease", "MQTT", "Modbus", "Node", "Pipeline", "SQL", "Store",
@@ -103,10 +106,11 @@ func library(_ name: String, _ dependencies: [Target.Dependency], resources: [Re
     .target(name: name, dependencies: dependencies, resources: resources, swiftSettings: settings(of: name))
 }
 
-func core(_ name: String, _ dependencies: [Target.Dependency] = [], path: String? = nil) -> Target {
-    .target(
-        name: name, dependencies: dependencies, path: path,
-        swiftSettings: settings(of: name, ifOptimised: inlinedByOthers))
+func core(
+    _ name: String, _ dependencies: [Target.Dependency] = [], path: String? = nil,
+    flags: [SwiftSetting] = inlinedByOthers
+) -> Target {
+    .target(name: name, dependencies: dependencies, path: path, swiftSettings: settings(of: name, ifOptimised: flags))
 }
 
 func program(_ name: String, _ dependencies: [Target.Dependency], in folder: String) -> Target {
@@ -132,7 +136,7 @@ func tool(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
 }
 
 let pure: [Target] = [
-    core("Telemetry"),
+    core("Telemetry", flags: inlinedWhole),
     core("Detection", ["Telemetry", numerics]),
     core("Ports", ["Telemetry"]),
     core("Plant", ["Ports"]),

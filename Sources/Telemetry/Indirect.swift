@@ -13,10 +13,7 @@ package struct Indirect<Value: Hashable & Sendable>: Hashable, Sendable {
     }
 
     /// See `Prefetch`.
-    @inlinable package func prefetch() {
-        box.prefetchHead()
-        box.prefetch(0)
-    }
+    @inlinable package mutating func prefetch() { box.prefetch(first: 1) }
 }
 
 /// Like `Indirect`, but nil takes no memory on the heap.

@@ -142,7 +142,7 @@ extension ReadingBatch {
         }
 
         /// Adds a series that the caller knows to be new here.
-        package mutating func add(_ series: Series) -> UInt32 {
+        private mutating func add(_ series: Series) -> UInt32 {
             self.series.append(series)
             return UInt32(self.series.count - 1)
         }

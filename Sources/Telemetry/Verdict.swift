@@ -213,18 +213,9 @@ package struct VerdictBatch: Hashable, Sendable {
     package var count: Int { results.count }
 
     package subscript(index: Int) -> Verdict {
-        get {
-            Verdict(
-                result: results[index], score: scores[index], model: models[Int(modelIndices[index])],
-                isLate: isLate[index], reason: reasons.isEmpty ? nil : reasons[index])
-        }
-        set {
-            results[index] = newValue.result
-            scores[index] = newValue.score
-            isLate[index] = newValue.isLate
-            modelIndices[index] = modelIndex(of: newValue.model)
-            if newValue.reason != nil || !reasons.isEmpty { reasons[index] = newValue.reason }
-        }
+        Verdict(
+            result: results[index], score: scores[index], model: models[Int(modelIndices[index])],
+            isLate: isLate[index], reason: reasons.isEmpty ? nil : reasons[index])
     }
 
     package mutating func append(_ verdict: Verdict) {
@@ -243,14 +234,8 @@ package struct VerdictBatch: Hashable, Sendable {
         results.append(contentsOf: other.results[range])
         scores.append(contentsOf: other.scores[range])
         isLate.append(contentsOf: other.isLate[range])
-        // Look up each model once rather than once per reading.
         var renumbered = [UInt16?](repeating: nil, count: other.models.count)
-        for index in range {
-            let old = Int(other.modelIndices[index])
-            let new = renumbered[old] ?? modelIndex(of: other.models[old])
-            renumbered[old] = new
-            modelIndices.append(new)
-        }
+        for index in range { modelIndices.append(modelIndex(at: index, of: other, &renumbered)) }
     }
 
     /// Replaces the verdict at each index with the one at the same position in `places`, if the other batch has that place.
@@ -259,9 +244,7 @@ package struct VerdictBatch: Hashable, Sendable {
         var (renumbered, count) = ([UInt16?](repeating: nil, count: other.models.count), 0)
         for (own, place) in zip(indices, places) where place < other.count {
             let (index, place) = (Int(own), Int(place))
-            let old = Int(other.modelIndices[place])
-            let new = renumbered[old] ?? modelIndex(of: other.models[old])
-            (renumbered[old], modelIndices[index], count) = (new, new, count + 1)
+            (modelIndices[index], count) = (modelIndex(at: place, of: other, &renumbered), count + 1)
             (results[index], scores[index]) = (other.results[place], other.scores[place])
             isLate[index] = other.isLate[place]
             if !other.reasons.isEmpty || !reasons.isEmpty { reasons[index] = other.reasons[place] }
@@ -274,6 +257,17 @@ package struct VerdictBatch: Hashable, Sendable {
         var slice = VerdictBatch()
         slice.append(range, of: self)
         return slice
+    }
+
+    /// - Parameter renumbered: By the other batch's model indices. With it, each model is looked up only once.
+    @inline(__always) private mutating func modelIndex(
+        at index: Int, of other: VerdictBatch, _ renumbered: inout [UInt16?]
+    ) -> UInt16 {
+        let old = Int(other.modelIndices[index])
+        if let known = renumbered[old] { return known }
+        let new = modelIndex(of: other.models[old])
+        renumbered[old] = new
+        return new
     }
 
     /// Finds or adds a model. A batch has only a few, one per metric, so a linear search from the end is fastest.

@@ -94,8 +94,8 @@ import Testing
             "MembershipCore": 820,
             "Scoring": 915,
             "SeriesState": 859,
-            "SlotCore": 863,
-            "World": 1_512,
+            "SlotCore": 862,
+            "World": 1_500,
         ])
 
     /// Suites and their kits are exempt, because they grow with every case.

@@ -17,16 +17,13 @@ struct CallDraft {
     private var seriesCount = 0
     /// The slot of each reading, in the order in which they were added.
     private var slots: [Slot] = []
-    private var end = LogPosition.start
-    private var isInLogOrder = true
 
     /// From this many readings on, counting those of each slot is faster than comparing them.
     private static let countedMin = 256
 
     /// - Parameter readings: Indices into `batch`, in ascending order.
     mutating func add(_ readings: [UInt32], of batch: ReadingBatch, at position: LogPosition) {
-        guard let first = readings.first, let last = readings.last else { return }
-        if position + Int(first) < exchange(&end, with: position + Int(last)) { isInLogOrder = false }
+        guard !readings.isEmpty else { return }
         sources.append(Source(batch: batch, position: position, readings: readings, seriesBefore: seriesCount))
         seriesCount += batch.series.count
         var known = [Slot?](repeating: nil, count: batch.series.count)
@@ -93,9 +90,16 @@ struct CallDraft {
 
     private func placesBySlot() -> [UInt32] {
         var places = [UInt32](repeating: 0, count: slots.count)
+        let isInLogOrder = zip(sources, sources.dropFirst()).allSatisfy {
+            $0.position + Int($0.readings[$0.readings.count - 1]) <= $1.position + Int($1.readings[0])
+        }
         guard isInLogOrder, slots.count >= Self.countedMin else {
-            let positions = sources.flatMap { source in source.readings.map { source.position + Int($0) } }
-            let order = slots.indices.sorted { (slots[$0], positions[$0]) < (slots[$1], positions[$1]) }
+            var order = Array(slots.indices)
+            if !isInLogOrder {
+                let positions = sources.flatMap { source in source.readings.map { source.position + Int($0) } }
+                order.sort { positions[$0] < positions[$1] }
+            }
+            order.sort { slots[$0] < slots[$1] }
             for (place, row) in order.enumerated() { places[row] = UInt32(place) }
             return places
         }

@@ -86,8 +86,7 @@ extension SlotCore {
             return .unscored
         }
         if judged.isReplacement { return Replacement(reading, judged.verdict).apply(to: &open, &faults, models) }
-        let hasCompany = judged.isFirst || !open.panels.isEmpty || row.mayChange(judged.verdict.result)
-        let verdict = judged.isNewest && hasCompany ? open.judgeTogether(reading, judged, row) : judged.verdict
+        let verdict = judged.isNewest ? open.judgeTogether(reading, judged, row) : judged.verdict
         if !judged.watched.isEmpty { faults.take(open.settled(judged.watched, after: verdict, row)) }
         let isUnpolled = verdict.isLate ? !arrival.isHistory : arrival.lag > ReadingBatch.historyAge
         if isUnpolled { faults.take(LateUpload.records(of: arrival, of: series, verdict, in: &open, &models)) }

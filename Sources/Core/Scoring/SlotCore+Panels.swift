@@ -4,12 +4,18 @@ import Telemetry
 /// Multivariate detection for devices with several metrics.
 extension SlotCore.Open {
     /// Scores a series' newest reading together with the device's other readings of the same timestamp.
-    mutating func judgeTogether(_ reading: Reading, _ judged: SeriesState.Judged, _ row: ContextRow) -> Verdict {
+    @inline(__always) mutating func judgeTogether(_ reading: Reading, _ judged: SeriesState.Judged, _ row: ContextRow)
+        -> Verdict
+    {
         var own = judged.verdict
         if !judged.isApart, row.mayChange(own.result) { own = weigh(own, on: reading, by: row) }
         if judged.isFirst { noteNew(reading.series) }
-        guard !row.skipsPanel, !panels.isEmpty, let carrier = panels[reading.series.device] else { return own }
-        guard !judged.isApart else {
+        return panels.isEmpty || row.skipsPanel ? own : judgeInPanel(reading, own, isApart: judged.isApart)
+    }
+
+    private mutating func judgeInPanel(_ reading: Reading, _ own: Verdict, isApart: Bool) -> Verdict {
+        guard let carrier = panels[reading.series.device] else { return own }
+        guard !isApart else {
             series[carrier]?.panel?.remove(reading.series.metric)
             return own
         }

@@ -102,14 +102,6 @@ package struct CachedVerdict: Hashable, Sendable {
     }
 }
 
-extension Array {
-    /// Being `mutating`, it counts no reference, which would wait for the memory.
-    @inline(__always) fileprivate mutating func prefetch(first count: Int) {
-        prefetchHead()
-        for index in 0..<count { prefetch(index) }
-    }
-}
-
 extension ArraySlice<CachedVerdict> {
     /// Searches the leading verdicts. One that this process run of the origin got is preferred to that of another run.
     func index(of reading: Reading, at position: LogPosition, _ writer: WriterID) -> Int? {

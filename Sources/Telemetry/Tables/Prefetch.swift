@@ -26,12 +26,18 @@ import Builtin
     }
 }
 
-/// See `Prefetch`. Neither call reads the array, so neither waits for memory.
+/// See `Prefetch`. No call reads the array, so none waits for memory.
 extension Array {
     @inlinable @inline(__always) package func prefetch(_ index: Int) {
         withUnsafeBufferPointer {
             if let start = $0.baseAddress { Prefetch.bytes(MemoryLayout<Element>.size, from: start + index) }
         }
+    }
+
+    /// Asks for the head too. Being `mutating`, it counts no reference, which would wait for the memory.
+    @inlinable @inline(__always) package mutating func prefetch(first count: Int) {
+        prefetchHead()
+        for index in 0..<count { prefetch(index) }
     }
 
     /// Asks for what each access to an element checks first.
