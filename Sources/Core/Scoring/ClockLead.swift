@@ -5,6 +5,13 @@ import Telemetry
 struct ClockLead: Hashable, Sendable {
     private var microseconds: Int64 = 0
 
+    init() {}
+
+    /// A `VigilMark` holds the lead as a time after the epoch.
+    init(mark: Instant) { microseconds = max(0, mark.microseconds) }
+
+    var mark: Instant? { microseconds > 0 ? Instant(microseconds: microseconds) : nil }
+
     /// By how much more the wall clock has advanced since a series' last reading than time has passed.
     @inline(__always) static func leap(after state: borrowing SeriesState, to wall: Instant, _ now: Moment) -> Int64? {
         let expected = state.lastHeard.advanced(byMicroseconds: now.microseconds(since: state.heardAt))

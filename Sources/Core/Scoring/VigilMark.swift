@@ -9,6 +9,7 @@ enum VigilMark: String, CaseIterable {
     case step = "/step"
     case tie = "/tie"
     case struck = "/struck"
+    case lead = "/lead"
     /// Only 0.3 writes it.
     case floor = "/floor"
 
@@ -24,6 +25,7 @@ enum VigilMark: String, CaseIterable {
             let mark: Self = span.isBeforeStep ? .beforeStep : span.missedThrough == nil ? .gap : .missed
             marks.append((mark, min(span.from, span.limits.waitingSince ?? .distantFuture)))
         }
+        marks.append((.lead, vigil.clockLead.mark))
         return state.limits.adding(
             marks.compactMap { mark, time in time.map { LimitWatch.Run(limit: mark.rawValue, since: $0) } })
     }
@@ -39,6 +41,7 @@ enum VigilMark: String, CaseIterable {
             case .step: state.keepVigil { $0.timeBeforeStep = run.since }
             case .tie: state.keepVigil { $0.isTied = true }
             case .struck: state.keepVigil { $0.struckAt = time }
+            case .lead: state.keepVigil { $0.clockLead = ClockLead(mark: run.since) }
             case .own: state.keepVigil { $0.hasOutlivedEnd = true }
             case .beforeStep: state.suspect(beforeStepFrom: run.since, state.limits.told, firstSeen: time)
             case .gap, .missed:

@@ -10,4 +10,8 @@ import Testing
     }
 
     @Test func theNextSenderTellsNoRecoveryBetweenTwoSilences() { expectNoFinding(in: OracleWorld(seed: 1_888_713)) }
+
+    @Test func theNextOwnerKnowsThatTheClockHasLeapt() {
+        expectNoFinding(in: OracleWorld(seed: 1_877_632, hasReader: true))
+    }
 }
