@@ -212,7 +212,8 @@ let testTools: [Target] = [
     tool("Campaign", ["Harness", "Simulation"]),
     // Preloaded into a node, so that its wall clock can step. No target links it.
     .target(name: "CClockStep", path: "Tests/CClockStep"),
-    program("starling-bench", ["Node", "Harness", "Simulation", "CDatabases", argumentParser], in: "Tests"),
+    .systemLibrary(name: "CEpoll", path: "Tests/CEpoll"),
+    program("starling-bench", ["Node", "Harness", "Simulation", "CDatabases", "CEpoll", argumentParser], in: "Tests"),
     program("starling-campaign", ["Campaign", argumentParser], in: "Tests"),
     kit("Depth", []),
     kit("PlantKit", ["Plant"]),

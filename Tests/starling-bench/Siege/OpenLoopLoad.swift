@@ -1,3 +1,4 @@
+import CEpoll
 import Glibc
 import Harness
 
@@ -25,16 +26,16 @@ final class OpenLoopLoad {
         }
     }
 
-    private static let patience = 2.0
-    /// Polling thousands of connections without a pause would take one of the machine's cores from the node.
+    private static let patience = 2.5
+    /// Looking for answers without a pause would take one of the machine's cores from the node.
     private static let pause = timespec(tv_sec: 0, tv_nsec: 4_000_000)
 
     private let links: [Link]
     private let requests: [[UInt8]]
     private var free: [Int]
-    /// The connections that await a response, and their indices in `links`.
-    private var polled: [pollfd] = []
-    private var places: [Int] = []
+    /// Watches all connections. With `poll`, the client's cost would grow with their number, and be taken from the node.
+    private let watcher: Int32
+    private var events: [epoll_event]
     private var bytes = [CChar](repeating: 0, count: 4_096)
 
     /// - Parameters:
@@ -45,7 +46,16 @@ final class OpenLoopLoad {
         let links = try (0..<connections).map { _ in Link(try HTTPConnection(port: port)) }
         self.links = links
         free = Array(links.indices)
+        (watcher, events) = (epoll_create1(Int32(EPOLL_CLOEXEC)), Array(repeating: epoll_event(), count: connections))
+        for (place, link) in links.enumerated() {
+            var event = epoll_event(events: EPOLLIN.rawValue | EPOLLET.rawValue, data: epoll_data_t(u32: UInt32(place)))
+            guard epoll_ctl(watcher, EPOLL_CTL_ADD, link.connection.descriptor, &event) == 0 else {
+                throw HarnessError("epoll_ctl failed with error \(errno)")
+            }
+        }
     }
+
+    deinit { close(watcher) }
 
     /// - Parameter rate: requests per second.
     func run(rate: Double, seconds: Int) -> Outcome {
@@ -66,8 +76,6 @@ final class OpenLoopLoad {
                     continue
                 }
                 links[place].sentAt = .now
-                polled.append(pollfd(fd: links[place].connection.descriptor, events: Int16(POLLIN), revents: 0))
-                places.append(place)
                 do { try links[place].connection.send(requests[sent % requests.count]) } catch { outcome.wrong += 1 }
             }
             takeAnswers(&outcome)
@@ -77,14 +85,11 @@ final class OpenLoopLoad {
 
     private func takeAnswers(_ outcome: inout Outcome) {
         withUnsafePointer(to: Self.pause) { _ = nanosleep($0, nil) }
-        guard poll(&polled, nfds_t(polled.count), 0) > 0 else { return }
-        // Iterate backwards, so that an entry swapped into a freed position has already been visited.
-        for index in polled.indices.reversed() where polled[index].revents != 0 {
-            let place = places[index]
-            polled.swapAt(index, polled.count - 1)
-            polled.removeLast()
-            places.swapAt(index, places.count - 1)
-            places.removeLast()
+        let count = epoll_wait(watcher, &events, Int32(events.count), 0)
+        for event in events.prefix(max(0, Int(count))) {
+            let place = Int(event.data.u32)
+            // The node may close a connection that was idle. The next request on it then counts as wrong.
+            guard links[place].sentAt != nil else { continue }
             guard let sentAt = links[place].sentAt, let status = status(at: links[place].connection.descriptor) else {
                 outcome.wrong += 1
                 continue
