@@ -84,12 +84,14 @@ package struct FrontDoor: Sendable {
                     answer: request.dialect.answer(problem), closes: request.hasBody, isStranger: isStranger(caller)))
         }
         guard request.isSmallWrite, let format = try? intake.format(of: request) else { return .run(caller) }
-        let (waited, isOverloaded) = LoopShare.ofThisThread().lag.check(at: request.start, channel.eventLoop)
+        let share = LoopShare.ofThisThread()
+        let (waited, isOverloaded) = share.lag.check(at: request.start, channel.eventLoop)
         let node = intake.node
         guard let refusal = isOverloaded ? node.refuseForOverload() : node.refusal(waited: waited.nanoseconds / 1_000)
         else { return .collect(format, caller) }
         let answer = request.dialect.answer(Problem(refusal))
-        return .answer(EarlyAnswer(answer: answer, pause: HTTPLimits.busyPause, closes: false, isStranger: false))
+        let pause = share.refusals.pause(at: request.start)
+        return .answer(EarlyAnswer(answer: answer, pause: pause, closes: false, isStranger: false))
     }
 
     private func denial(_ problem: Problem, to request: Request) -> EarlyAnswer {

@@ -12,6 +12,7 @@ final class LoopShare {
     private static let pauseParts: Int64 = 16
 
     let lag = LoopLag()
+    var refusals = RefusalPace()
     var date = HTTPDate()
     private var paused: [Beat: [() -> Void]] = [:]
 
@@ -28,7 +29,8 @@ final class LoopShare {
     /// Runs `body` after a pause. Pauses that end at about the same time have one timer.
     /// - Parameter loop: The current thread's event loop.
     func run(after pause: TimeAmount, on loop: any EventLoop, _ body: @escaping () -> Void) {
-        let step = UInt64(max(1, pause.nanoseconds / Self.pauseParts))
+        // A power of two, so that pauses of similar lengths share their steps.
+        let step = UInt64(1) << (63 - max(1, pause.nanoseconds / Self.pauseParts).leadingZeroBitCount)
         let time = NIODeadline.uptimeNanoseconds(((loop.now + pause).uptimeNanoseconds + step - 1) / step * step)
         let beat = Beat(loop: ObjectIdentifier(loop), time: time)
         if paused[beat] == nil {
