@@ -8,7 +8,7 @@ package import Telemetry
 /// many.
 package struct SeriesRoster: Sendable {
     package let limit: Int
-    /// The number of newly admitted series that triggers a reload from the store.
+    /// The least number of newly admitted series that triggers a reload from the store.
     package let newMax: Int
     private var stored = KeySet()
     /// Series admitted on this node and not yet seen in the store.
@@ -31,8 +31,11 @@ package struct SeriesRoster: Sendable {
     package var isFull: Bool { spareCount <= 0 }
     private var spareCount: Int { roomInAll - count - reserved.count - lentCount }
     private var roomInAll: Int { hasLearned || limit > Int.max / 2 ? limit : limit * 2 }
-    /// Whether the series should be reloaded from the store.
-    package var wantsUpdate: Bool { isFull || new.count >= newMax }
+    /// Whether the series should be reloaded from the store. That reads them all, so far from the limit it waits until
+    /// their number has doubled.
+    package var wantsUpdate: Bool {
+        isFull || (new.count >= newMax && new.count >= min(stored.count, spareCount / Self.unseenShare))
+    }
 
     package func isKnown(_ key: SeriesKey) -> Bool {
         stored.contains(key) || new.contains(key) || previous.contains(key)
@@ -66,6 +69,9 @@ package struct SeriesRoster: Sendable {
         lentCount -= Self.loan
         return taken
     }
+
+    /// Between two reloads, a node admits about one in this many of the spare places. It is twice the largest flock.
+    private static let unseenShare = 128
 
     package static let loan = 64
     private static let spareForLoans = 16_384

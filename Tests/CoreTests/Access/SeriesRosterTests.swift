@@ -95,6 +95,15 @@ import Testing
         #expect(roster.count == 0)
     }
 
+    /// The store has 100 series.
+    @Test(arguments: [(200, 5), (3_000, 22), (Int.max, 100)])
+    func aReloadWaitsLongerFarFromTheLimit(limit: Int, newCount: Int) {
+        var (roster, stored) = (Self.roster(limit: limit), KeySet())
+        for number in 1...100 { stored.insert(Self.series(-number).key) }
+        roster.update(stored: stored, now: 0)
+        #expect((1...100).first { Self.offer(Self.series($0), to: &roster) && roster.wantsUpdate } == newCount)
+    }
+
     @Test func namesThatTouchAreNotConfused() {
         let one = Series(device: DeviceID(unchecked: "ab"), metric: Metric(unchecked: "c"))
         let other = Series(device: DeviceID(unchecked: "a"), metric: Metric(unchecked: "bc"))
