@@ -15,13 +15,40 @@ package struct ImportedSpans: Hashable, Sendable {
         }
     }
 
+    /// The parts of one device. Most have one, which takes no memory on the heap.
+    package struct Parts: Hashable, Sendable, RandomAccessCollection {
+        private var head: Part
+        private var tail: [Part] = []
+
+        fileprivate init(_ head: Part) { self.head = head }
+
+        package var startIndex: Int { 0 }
+        package var endIndex: Int { 1 + tail.count }
+
+        package fileprivate(set) subscript(index: Int) -> Part {
+            get { index == 0 ? head : tail[index - 1] }
+            set { if index == 0 { head = newValue } else { tail[index - 1] = newValue } }
+        }
+
+        fileprivate mutating func append(_ part: Part) { tail.append(part) }
+
+        fileprivate mutating func join(_ part: Part) {
+            let near = lastIndex {
+                $0.distance(to: part.span) <= holeMax && part.at.microseconds(since: $0.at) <= pauseMax
+            }
+            guard near != nil || count >= partsMax else { return append(part) }
+            let index = near ?? indices.min { self[$0].distance(to: part.span) < self[$1].distance(to: part.span) } ?? 0
+            self[index] = Part(self[index].span.joined(with: part.span), at: Swift.max(self[index].at, part.at))
+        }
+    }
+
     /// Readings form one part if they lie, and have arrived, within so many microseconds of each other.
     private static let holeMax = CalendarUnit.day.length
     private static let pauseMax: Int64 = 60_000_000
     /// A device's further readings widen its nearest part.
     private static let partsMax = 12
 
-    package private(set) var parts: [DeviceID: [Part]] = [:]
+    package private(set) var parts: [DeviceID: Parts] = [:]
 
     package init() {}
 
@@ -39,6 +66,7 @@ package struct ImportedSpans: Hashable, Sendable {
     package init(pastIn batch: ReadingBatch) {
         guard Self.hasPast(batch) else { return }
         let edge = Self.edge(of: batch)
+        parts.reserveCapacity(batch.series.count)
         var runs = [Part?](repeating: nil, count: batch.series.count)
         for (number, time) in zip(batch.seriesIndices, batch.times) where time < edge {
             let (index, own) = (Int(number), time..<time.advanced(byMicroseconds: 1))
@@ -58,17 +86,20 @@ package struct ImportedSpans: Hashable, Sendable {
             while !reader.isAtEnd {
                 let device = DeviceID(unchecked: try reader.readString("device", utf8CountMax: reader.remaining))
                 let times = try (0..<3).map { _ in Instant(microseconds: try reader.readInt64()) }
-                parts[device, default: []].append(Part(times[0]..<max(times[0], times[1]), at: times[2]))
+                append(Part(times[0]..<max(times[0], times[1]), at: times[2]), of: device)
             }
         }
     }
 
     package var bytes: [UInt8] {
         var writer = ByteWriter()
-        for (device, own) in parts.sorted(by: { $0.key < $1.key }) {
+        for device in parts.keys.sorted() {
+            guard let own = parts[device] else { continue }
             for part in own {
                 writer.write(string: device.text)
-                for time in [part.span.lowerBound, part.span.upperBound, part.at] { writer.write(time.microseconds) }
+                writer.write(part.span.lowerBound.microseconds)
+                writer.write(part.span.upperBound.microseconds)
+                writer.write(part.at.microseconds)
             }
         }
         return writer.bytes
@@ -86,15 +117,11 @@ package struct ImportedSpans: Hashable, Sendable {
     }
 
     package mutating func add(_ part: Part, of device: DeviceID) {
-        guard !device.isOfDemo else { return }
-        var own = parts[device] ?? []
-        defer { parts[device] = own }
-        let near = own.lastIndex {
-            $0.distance(to: part.span) <= Self.holeMax && part.at.microseconds(since: $0.at) <= Self.pauseMax
-        }
-        guard near != nil || own.count >= Self.partsMax else { return own.append(part) }
-        let index = near ?? own.indices.min { own[$0].distance(to: part.span) < own[$1].distance(to: part.span) } ?? 0
-        own[index] = Part(own[index].span.joined(with: part.span), at: max(own[index].at, part.at))
+        if !device.isOfDemo, parts[device]?.join(part) == nil { parts[device] = Parts(part) }
+    }
+
+    private mutating func append(_ part: Part, of device: DeviceID) {
+        if parts[device]?.append(part) == nil { parts[device] = Parts(part) }
     }
 
     /// - Parameter times: Gives the times of a part that stay.
@@ -104,7 +131,7 @@ package struct ImportedSpans: Hashable, Sendable {
             let rest = own.flatMap { part in
                 times(device, part).filter(part.span.overlaps).map { Part(part.span.clamped(to: $0), at: part.at) }
             }
-            if !rest.isEmpty { kept.parts[device] = rest }
+            for part in rest { kept.append(part, of: device) }
         }
         return kept
     }

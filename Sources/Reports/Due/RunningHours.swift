@@ -62,10 +62,10 @@ struct RunningHours {
         if imports == nil { imports = try await node.records.journal(JournalQuery(.import)) }
         return imports?.contains { entry in
             entry.span.overlaps(since..<tally.through)
-                && entry.importedSpans.parts[device, default: []].contains {
+                && entry.importedSpans.parts[device]?.contains {
                     $0.at >= tally.countedAt.advanced(byMicroseconds: -Self.storedWithin)
                         && $0.span.overlaps(since..<tally.through)
-                }
+                } == true
         } == true
     }
 
