@@ -92,9 +92,9 @@ import Testing
             "Handlers": 2_513,
             "IngestCore": 1_387,
             "MembershipCore": 820,
-            "Scoring": 915,
-            "SeriesState": 859,
-            "SlotCore": 862,
+            "Scoring": 914,
+            "SeriesState": 857,
+            "SlotCore": 861,
             "World": 1_500,
         ])
 

@@ -236,14 +236,6 @@ package struct SeriesState: Hashable, Sendable {
         unsaved.noteNews()
     }
 
-    /// Compares two states of a series. The newer one ends any silence that may have begun after the older one.
-    func silenceEnd(of series: Series, meeting other: SeriesState) -> SilenceEnd? {
-        guard let time, let otherTime = other.time, time != otherTime else { return nil }
-        guard time < otherTime else { return other.silenceEnd(of: series, meeting: self) }
-        guard isSilenceNoticed || mayBeSilent(at: other.lastHeard) else { return nil }
-        return SilenceEnd(series: series, start: time, end: otherTime)
-    }
-
     /// Whether the silence timeout has passed, or the owner has already detected the silence on its own clock.
     package func isSilent(at now: Instant) -> Bool {
         isSilenceNoticed || vigil?.silence != nil || rhythm.isOverdue(now.microseconds(since: lastHeard))
@@ -256,6 +248,12 @@ package struct SeriesState: Hashable, Sendable {
     @inline(__always) mutating func isSurelyHeard(by reading: Arrival) -> Bool {
         let pause = reading.receivedAt.microseconds(since: lastHeard).magnitude
         return !isSilenceNoticed && pause <= (isAwaited ? Self.noticedMin : SilenceTimeout.shortest)
+    }
+
+    /// Chores ask these two of every series. They are `mutating` only so that the state is not copied.
+    @inline(__always) mutating func isAlarmingOrWatched() -> Bool { hasVigil || verdict.result == .anomaly }
+    @inline(__always) mutating func isCalmHistory() -> Bool {
+        verdict.isLate && !isAlarmingOrWatched() && !limits.isBeyond && !isSilenceNoticed
     }
 
     /// Whether another owner may have reported a silence by `now`. It may have learned a different rhythm, and

@@ -239,3 +239,13 @@ extension SlotCore.Open {
         return ended
     }
 }
+
+extension SilenceEnd {
+    /// Compares two states of a series. The newer one ends any silence that may have begun after the older one.
+    init?(of series: Series, between one: SeriesState, and other: SeriesState) {
+        guard let time = one.time, let otherTime = other.time, time != otherTime else { return nil }
+        let (older, newer) = time < otherTime ? (one, other) : (other, one)
+        guard older.isSilenceNoticed || older.mayBeSilent(at: newer.lastHeard) else { return nil }
+        self.init(series: series, start: min(time, otherTime), end: max(time, otherTime))
+    }
+}

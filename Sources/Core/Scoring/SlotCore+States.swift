@@ -174,7 +174,7 @@ extension SlotCore.Open {
             if let deleted = tombstones[row.series.device], deleted >= row.lastHeard { continue }
             var stored = SeriesState(row)
             if let known = series[row.series] {
-                if let end = known.silenceEnd(of: row.series, meeting: stored) { ended.append(end) }
+                if let end = SilenceEnd(of: row.series, between: known, and: stored) { ended.append(end) }
                 guard isLaterTaken, known.age.map({ row.age.isNewer(than: $0) }) ?? true else {
                     // The series was heard here after the clock had gone behind its stored reading.
                     if !isLaterTaken, !known.isAwaited, !known.isSilenceNoticed, known.vigil?.silence == nil,
@@ -204,7 +204,7 @@ extension SlotCore.Open {
         for (name, other) in state.series.sorted(by: { $0.key < $1.key }) {
             if let deleted = tombstones[name.device], deleted >= other.lastHeard { continue }
             if let known = series[name], let age = known.age, let otherAge = other.age {
-                if let end = known.silenceEnd(of: name, meeting: other) { ended.insert(end) }
+                if let end = SilenceEnd(of: name, between: known, and: other) { ended.insert(end) }
                 guard otherAge.isNewer(than: age) || (isTieTaken && age.time == otherAge.time) else {
                     if other.isHeard { series[name]?.markHeard() }
                     continue

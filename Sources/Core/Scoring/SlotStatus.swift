@@ -16,12 +16,18 @@ package struct SlotStatus: Hashable, Sendable {
     /// - Parameter slot: Unchanged. Passing it by value would copy it out of its array.
     package init(of slot: inout SlotCore) {
         isOwned = slot.holder == .me
-        if let open = slot.takeOpen() {
-            (isOpen, awaitsRows) = (true, open.rowsAskedAt != nil)
-            (devicesCount, seriesCount) = (open.series.devicesCount, open.series.count)
-            slot.state = .open(open)
+        if let open = slot.contents.open?.glance() {
+            isOpen = true
+            (awaitsRows, devicesCount, seriesCount) = open
         } else if case .warming(let warming) = slot.state {
             (isWarming, awaitsRows, hasWaitingCalls) = (true, slot.awaitsRows, !warming.calls.isEmpty)
         }
+    }
+}
+
+extension SlotCore.Open {
+    /// It changes nothing, but a call that is not `mutating` would copy the slot.
+    @inline(__always) fileprivate mutating func glance() -> (awaitsRows: Bool, devicesCount: Int, seriesCount: Int) {
+        (rowsAskedAt != nil, series.devicesCount, series.count)
     }
 }

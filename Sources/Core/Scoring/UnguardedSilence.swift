@@ -6,7 +6,7 @@ import Telemetry
 enum UnguardedSilence {
     /// A quick look, which copies no state.
     static func mayCount(of number: Int, in states: inout SeriesStates) -> Bool {
-        states[at: number]?.hasVigil == true || states[at: number]?.verdict.result == .anomaly
+        states[at: number]?.isAlarmingOrWatched() == true
     }
 
     /// Its sender has announced when its value expires, or a learned alarm stands that only its next reading can end.

@@ -16,6 +16,9 @@ package struct MissedSearch {
     private static let roundPause: ClosedRange<Int64> = 4_000_000...30_000_000
     private static let firstRoundAfter: Int64 = 5_000_000
     private static let pausePerListing: Int64 = 100
+    /// A fleet of over 400,000 series gets a longer pause, so that listing them takes about a twentieth of the time.
+    private static let pausePerSeries: Int64 = 75
+    private static let longPauseMax: Int64 = 120_000_000
     private static let spansPerPage = 500
     private static let questionsPerQuery = 1_000
     /// After about this many series, waiting readings get their verdicts.
@@ -46,12 +49,13 @@ package struct MissedSearch {
     @discardableResult mutating func look(on owner: isolated Scoring, isRound: Bool = true) async -> Int64 {
         try? await Self.readBackdated(on: owner)
         try? await readSpans(on: owner)
-        var spent: Int64 = 0
+        var (spent, listedCount): (Int64, Int64) = (0, 0)
         let pages = roll.due(among: owner.slots.statuses, isRound: isRound, now: owner.clock.moment)
         for page in pages where Self.mayAsk(owner) {
             let begin = owner.clock.moment
             guard let listed = try? await owner.store.series(in: page) else { continue }
             let questions = await call(page, listed, on: owner)
+            listedCount += Int64(listed.count)
             spent += owner.clock.moment.microseconds(since: begin)
             // Stores keep the readings of neighbouring series together.
             let order = questions.indices.sorted { questions[$0].listed.id < questions[$1].listed.id }
@@ -61,7 +65,9 @@ package struct MissedSearch {
             }
         }
         let owners = Int64(max(1, owner.handOver.ring?.owners.count ?? 1))
-        return min(max(spent * Self.pausePerListing * owners, Self.roundPause.lowerBound), Self.roundPause.upperBound)
+        let longest = max(
+            Self.roundPause.upperBound, min(listedCount * owners * Self.pausePerSeries, Self.longPauseMax))
+        return min(max(spent * Self.pausePerListing * owners, Self.roundPause.lowerBound), longest)
     }
 
     private static func mayAsk(_ owner: isolated Scoring) -> Bool { !Task.isCancelled && owner.store.isReachable }

@@ -43,6 +43,15 @@ package struct StateLoading {
         return true
     }
 
+    /// Returns once the slots of a call have their rows, or the store fails.
+    static func wait(for call: ScoreCall, on owner: isolated Scoring) async throws(ScoringError) {
+        for part in call.parts {
+            while !owner.loading.isStuck, owner.slots.status(of: Int(part.slot.number)).awaitsRows {
+                try await owner.pause()
+            }
+        }
+    }
+
     /// Answers all slots that have asked for their rows.
     package static func run(on owner: isolated Scoring) async {
         var portions = LoadPortions()
