@@ -35,19 +35,20 @@ extension Serial {
                 for flock in flocks { _ = try flock.settledLedgers() }
             }
             func ask(_ sql: String) throws -> [String] { try databases.map { try server.run(sql, in: $0) } }
-            func sendUntil(_ sql: String) throws {
+            func sendUntil(_ sql: String, inFirst count: Int = 2) throws {
                 let deadline = Deadline(in: .seconds(120))
-                while try ask(sql) != ["t", "t"] {
+                while try ask(sql).prefix(count).contains(where: { $0 != "t" }) {
                     try #require(!deadline.isPast, "\(sql)")
                     try send(1)
                 }
             }
             try sendUntil("SELECT schema_version = 5 FROM flock")
+            // The nodes save at their own moments, so their trails may never be alike. Only the first will replay its own.
             try sendUntil(
                 """
                 SELECT count(*) BETWEEN 30 * \(Self.devices) AND 40 * \(Self.devices) AND count(DISTINCT series) = \(Self.devices)
                 FROM readings JOIN saved_rows USING (series) WHERE readings.time > saved_rows.time
-                """)
+                """, inFirst: 1)
             #expect(try ask("SELECT min(time) = (SELECT max(time) FROM readings) FROM latest") == ["t", "t"])
             flocks[0].kill(0)
             try flocks[0].startAll()
