@@ -250,11 +250,8 @@ package struct SeriesState: Hashable, Sendable {
         return !isSilenceNoticed && pause <= (isAwaited ? Self.noticedMin : SilenceTimeout.shortest)
     }
 
-    /// Chores ask these two of every series. They are `mutating` only so that the state is not copied.
+    /// Chores ask this of every series. It is `mutating` only so that the state is not copied.
     @inline(__always) mutating func isAlarmingOrWatched() -> Bool { hasVigil || verdict.result == .anomaly }
-    @inline(__always) mutating func isCalmHistory() -> Bool {
-        verdict.isLate && !isAlarmingOrWatched() && !limits.isBeyond && !isSilenceNoticed
-    }
 
     /// Whether another owner may have reported a silence by `now`. It may have learned a different rhythm, and
     /// the stored silences of 0.1 began after only ten seconds.

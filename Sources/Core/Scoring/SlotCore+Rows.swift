@@ -5,14 +5,14 @@ package import Telemetry
 /// The rows that a slot gives to the store and to the live feed.
 extension SlotCore {
     /// Rows that changed since the last call, for the store's `latest`; marks them as taken.
-    /// - Parameter devices: Nil for all.
-    package mutating func takeChanged(atMost limit: Int, skipping: Skipping = .none, of devices: Set<DeviceID>? = nil)
+    /// With `maySkip` it leaves out the series whose saving can wait (`UnsavedChanges`). Nil `devices` stand for all.
+    package mutating func takeChanged(atMost limit: Int, maySkip: Bool = false, of devices: Set<DeviceID>? = nil)
         -> [LatestRow]
     {
         guard limit > 0, devices?.isEmpty != true, var open = takeOpen() else { return [] }
         var rows: [LatestRow] = []
         for number in open.series.indices where rows.count < limit && open.series[at: number]?.isChanged == true {
-            if skipping.skips(&open.series[at: number]) { continue }
+            if maySkip, open.series[at: number]?.unsaved.skip() == true { continue }
             let series = open.series.series(at: number)
             guard devices?.contains(series.device) != false else { continue }
             if let row = open.series[at: number]?.takeRow(of: series) { rows.append(row) }

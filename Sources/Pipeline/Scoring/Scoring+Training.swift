@@ -51,7 +51,6 @@ extension Scoring {
 
     /// Waits for the stored states and for other owners' first models, unless the store fails.
     func prepare(forHistory call: ScoreCall) async throws(ScoringError) {
-        saving.importedAt = clock.moment
         try await StateLoading.wait(for: call, on: self)
         guard handOver.ring?.owners.count != 1, call.series.contains(where: { models.model(for: $0.metric) == nil })
         else { return }

@@ -14,14 +14,9 @@ package struct StateSaving {
     /// The series of the whole flock, as far as this owner's share tells.
     private var seriesCount = 0
     private var nextSlot = 0
-    /// When the owner last got history.
-    var importedAt: Moment?
-    private var turns = ImportTurns()
 
     /// A periodic flush that has this many rows skips the further series whose saving can wait.
     private static let rowsUsual = 2_000
-    /// An import counts as going on for this many microseconds after its last call.
-    private static let importPause: Int64 = 10_000_000
     /// A flush encodes and writes about this many rows at a time, which bounds its memory.
     private static let partRows = 5_000
 
@@ -71,28 +66,24 @@ package struct StateSaving {
     {
         let due = owner.saving.budget.takeDue(totalMax: RowTrail.totalMax)
         var (slotsCount, room, heard) = (0, Scoring.flushRowsMax, [DeviceID]())
-        let importRoom = need == .later ? importRoom(on: owner) : nil
-        owner.saving.turns.begin(at: owner.saving.nextSlot, room: importRoom)
         while slotsCount < Slot.count, room > 0 {
             var rows: [LatestRow] = []
             while slotsCount < Slot.count, rows.count < partRows {
                 let (left, index) = (room - rows.count, owner.saving.nextSlot)
                 var waiting: StateReplay.Waiting?
-                let before = rows.count
                 if owner.slots.status(of: index).seriesCount > 0 {
                     if isSpared, need != .exactly, !due.contains(index) {
                         waiting = StateReplay.takeWaiting(in: &owner.slots[index], now: owner.clock.moment)
                     }
                     heard += waiting?.heard ?? []
-                    let skipping = Skipping(
-                        busy: need == .later && !due.contains(index) && Scoring.flushRowsMax - left >= rowsUsual,
-                        imported: owner.saving.turns.skips(in: index))
-                    rows += owner.slots[index].takeChanged(atMost: left, skipping: skipping, of: waiting?.due)
+                    rows += owner.slots[index].takeChanged(
+                        atMost: left,
+                        maySkip: need == .later && !due.contains(index) && Scoring.flushRowsMax - left >= rowsUsual,
+                        of: waiting?.due)
                 }
                 owner.saving.budget.note(waiting?.readingsCount ?? 0, in: index)
                 // The current slot may have more changes.
                 guard rows.count < room else { break }
-                owner.saving.turns.note(rows.count - before, in: index)
                 slotsCount += 1
                 owner.saving.nextSlot = (index + 1) % Slot.count
             }
@@ -101,15 +92,6 @@ package struct StateSaving {
             guard await hear(exchange(&heard, with: []), need, on: owner), isWritten else { return nil }
         }
         return slotsCount
-    }
-
-    /// How many imported states a periodic flush saves. The owners of a large fleet share `rowsUsual`, as they do the store.
-    /// - Returns: nil unless an import is going on and the fleet is larger than that.
-    private static func importRoom(on owner: isolated Scoring) -> Int? {
-        guard let last = owner.saving.importedAt, owner.clock.moment.microseconds(since: last) < importPause,
-            owner.saving.seriesCount > rowsUsual
-        else { return nil }
-        return rowsUsual / max(1, owner.handOver.ring?.owners.count ?? 1)
     }
 
     /// Lets the store prepare for a flock of this size.

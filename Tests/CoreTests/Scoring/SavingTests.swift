@@ -23,7 +23,7 @@ struct SavingTests {
             }
         }
 
-        mutating func flush() -> [LatestRow] { bench.core.takeChanged(atMost: 10, skipping: Skipping(busy: true)) }
+        mutating func flush() -> [LatestRow] { bench.core.takeChanged(atMost: 10, maySkip: true) }
     }
 
     @Test func aBusySeriesIsSavedAtEveryFifthFlush() {
@@ -77,22 +77,5 @@ struct SavingTests {
         for (index, device) in devices.enumerated() {
             #expect(bench.core.metrics(of: device) == (index == 1 ? [] : Array(metrics[...(index % 3)])))
         }
-    }
-}
-
-struct ImportTurnsTests {
-    /// Live rows end each flush after a quarter of the slots, so the flushes always begin at the same four.
-    @Test func everySlotGetsItsTurnWhenFlushesAreCutShort() {
-        var (turns, saved) = (ImportTurns(), [Int]())
-        let length = Slot.count / 4
-        for flush in 0..<64 {
-            let start = flush * length % Slot.count
-            turns.begin(at: start, room: 400)
-            for slot in start..<start + length {
-                if !turns.skips(in: slot) { saved.append(slot) }
-                turns.note(1, in: slot)
-            }
-        }
-        #expect(Array(saved.prefix(Slot.count)) == Array(0..<Slot.count))
     }
 }
