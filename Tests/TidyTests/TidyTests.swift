@@ -92,8 +92,8 @@ import Testing
             "Handlers": 2_513,
             "IngestCore": 1_387,
             "MembershipCore": 820,
-            "Scoring": 914,
-            "SeriesState": 857,
+            "Scoring": 913,
+            "SeriesState": 854,
             "SlotCore": 861,
             "World": 1_500,
         ])

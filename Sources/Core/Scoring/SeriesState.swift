@@ -133,8 +133,9 @@ package struct SeriesState: Hashable, Sendable {
             verdict = Verdict(result: .normal, score: 0, model: model, isLate: verdict.isLate)
         }
         turn?.record(verdict, on: measured, in: &watched.faults)
+        let isPlain = !isApart || (verdict.model == self.verdict.model && verdict.model != Detector.errorModel)
         let isRoutine =
-            !isFirst && !wasBreached && !limits.isBreached && !isApart && verdict.result != .anomaly
+            !isFirst && !wasBreached && !limits.isBreached && isPlain && verdict.result != .anomaly
             && verdict.result == self.verdict.result && isHeard(by: reading)
         if !isRoutine { unsaved.noteNews() }
         if !reading.isHistory, PeerSample.isDue(at: reading.time, after: time), models.peers.wants(series) {

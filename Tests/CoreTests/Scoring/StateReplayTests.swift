@@ -19,6 +19,8 @@ struct StateReplayTests {
         var heardCount = 0
         var round = 0
         var random = SeededGenerator(seed: 3)
+        /// What the last metric reports instead of a measurement.
+        var word: Double?
 
         init(imports: Bool = false) {
             bench.open()
@@ -46,7 +48,8 @@ struct StateReplayTests {
                 for series in all {
                     call.append(
                         slot: SlotBench.slot, series: call.add(series: [series]), time: wall,
-                        value: 20 + 4 * random.drawUnit() + rise, receivedAt: wall.advanced(byMicroseconds: lag),
+                        value: (series == all.last ? word : nil) ?? 20 + 4 * random.drawUnit() + rise,
+                        receivedAt: wall.advanced(byMicroseconds: lag),
                         position: LogPosition(UInt64(3 * round)) + call.count)
                     if lag > ReadingBatch.historyAge { call.markAsHistory(call.count - 1) }
                 }
@@ -84,6 +87,31 @@ struct StateReplayTests {
         var owner = Owner()
         owner.send(600)
         #expect(owner.saves.count == 10 && owner.heardCount == owner.round, "\(owner.saves)")
+    }
+
+    @Test(arguments: [false, true]) func wordsAreSavedSeldomAndASuccessorKnowsThem(measuresAgain: Bool) {
+        var owner = Owner()
+        for round in 0..<300 {
+            owner.word = measuresAgain && round > 0 ? nil : StateWord.code(of: ["run", "idle", "wash"][round / 20 % 3])
+            owner.send(1)
+        }
+        #expect(owner.saves.count < 10, "\(owner.saves)")
+        var next = owner.successor()
+        #expect(next.newest == owner.wall)
+        #expect(next.send(20) == owner.send(20))
+        let rows = [owner, next].map { one in
+            var core = one.bench.core
+            return core.takeChanged(atMost: .max).first { $0.series == Self.all.last }?.state
+        }
+        #expect(rows[0] != nil && rows[0] == rows[1])
+    }
+
+    @Test func valuesThatAreOnlyStoredAreSavedSeldom() {
+        var owner = Owner()
+        for series in Self.all { owner.bench.models.roles.set(chosen: .stored, preset: nil, of: series) }
+        #expect(owner.send(300).allSatisfy { $0.model == SeriesRole.storedModel })
+        #expect(owner.saves.count < 10, "\(owner.saves)")
+        #expect(owner.successor().newest == owner.wall)
     }
 
     @Test func theHourAfterAnImportIsSavedSeldomToo() {
