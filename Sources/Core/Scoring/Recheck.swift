@@ -91,3 +91,16 @@ struct Recheck: Hashable, Sendable {
             && !gapEnds.contains(point.time)
     }
 }
+
+extension [Recheck] {
+    private static let countMax = 4
+
+    /// A span before a step covers all later readings. So if too many wait, the one that begins last gives way.
+    mutating func insert(beforeStep span: Recheck) {
+        insert(span, at: 0)
+        guard count > Self.countMax,
+            let last = indices.filter({ self[$0].isBeforeStep }).max(by: { self[$0].from < self[$1].from })
+        else { return }
+        remove(at: last)
+    }
+}

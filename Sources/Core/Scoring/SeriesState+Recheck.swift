@@ -11,7 +11,6 @@ extension SeriesState {
     /// Other nodes get this many microseconds to store their readings of a span.
     private static let settleFor: Int64 = 30_000_000
     /// Maximum number of spans that wait. Each step of the clock adds one.
-    private static let rechecksMax = 4
 
     /// Notes the span before a live reading unless that came at the series' steady pace.
     mutating func suspectGap(before reading: Arrival) {
@@ -66,7 +65,7 @@ extension SeriesState {
     mutating func suspect(beforeStepFrom old: Instant, _ limits: LimitWatch, firstSeen: Instant) {
         let span = Recheck(
             from: old, limits: limits, through: .distantFuture, firstSeen: firstSeen, missedThrough: .distantFuture)
-        keepVigil { $0.rechecks = Array(([span] + $0.rechecks).suffix(Self.rechecksMax)) }
+        keepVigil { $0.rechecks.insert(beforeStep: span) }
     }
 
     /// The time after which the store's readings are needed for `recheck`.

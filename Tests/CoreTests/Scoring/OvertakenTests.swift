@@ -90,4 +90,49 @@ struct OvertakenTests {
         owner.compare(for: 200)
         #expect(owner.faults.first?.provenEnd == end)
     }
+
+    /// A door opens while the owner is out of reach. It reads the store's note, but the door reports before it compares.
+    @Test(arguments: [0, 3_600] as [Int64], [false, true])
+    func aNewerBreachIsRecordedIfTheSeriesReportsFirst(stepBack: Int64, readsAfterTheReport: Bool) {
+        var owner = FaultBench(for: 0)
+        for _ in 0..<40 {
+            owner.compare(for: 60)
+            owner.hear(4)
+        }
+        owner.wait(20)
+        owner.store(9)
+        let opened = owner.time()
+        owner.offset -= stepBack
+        if !readsAfterTheReport { readNote(of: opened...opened, &owner) }
+        owner.wait(40)
+        owner.hear(4)
+        if readsAfterTheReport { readNote(of: opened...opened, &owner) }
+        owner.compare(for: 200)
+        #expect(Set(owner.faults.map(\.value)) == [9])
+    }
+
+    /// Each note has a breach from before those that wait already.
+    @Test func noBreachBeforeAStepGivesWayToOthers() {
+        var owner = FaultBench(for: 0)
+        owner.hear(4)
+        owner.offset -= 36_000
+        owner.wait(60)
+        owner.hear(4)
+        for count in 1...Int64(8) {
+            let ago = -30_000 + count * 1_000
+            owner.store(Double(10 + count), ago: ago)
+            owner.store(4, ago: ago - 100)
+            readNote(of: owner.time(ago: ago)...owner.time(ago: ago - 100), &owner)
+        }
+        owner.compare(for: 600)
+        #expect(Set(owner.faults.map(\.value)) == Set((11...18).map(Double.init)))
+    }
+
+    private func readNote(of span: ClosedRange<Instant>, _ owner: inout FaultBench) {
+        guard let times = OvertakenReadings.times(within: span, of: series, in: owner.slot, owner.models) else {
+            return
+        }
+        let points = owner.stored.filter { times.contains($0.time) }
+        OvertakenReadings.take(points, of: series, into: &owner.slot, owner.models, at: owner.time())
+    }
 }
