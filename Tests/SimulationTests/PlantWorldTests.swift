@@ -15,6 +15,12 @@ import Testing
         #expect(world.findings + world.falseEnds == [])
     }
 
+    /// The live feed misses a breach, and the detector objects to the return from it.
+    @Test func aLearnedAlarmBeginsWithTheBreachBeforeIt() {
+        let world = PlantWorld(seed: 2_260_454)
+        #expect(world.findings + world.falseEnds == [])
+    }
+
     /// Values beyond a milder limit follow the alarm of a graver one, and a brief return precedes another fault.
     @Test(arguments: [2_240_461, 2_111_542, 2_026_660]) func aValueBeyondALimitContinuesItsAlarm(seed: UInt64) {
         let world = PlantWorld(seed: seed)

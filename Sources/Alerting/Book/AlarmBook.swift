@@ -119,7 +119,11 @@ struct AlarmBook: Hashable, Sendable {
             if lines[line].contains(where: { $0.runsAcross(entry) || $0.isNearer(to: episode, than: entry) }) {
                 continue
             }
-            entry.episode = entry.episode.with(peakOf: context.marked(episode, in: lines[line]), end: entry.episode.end)
+            // The detector may have raised the alarm only when a missed breach ended.
+            let isMissed = episode.isWatchedFault && episode.peak < entry.episode.start && entry.fate.written != nil
+            entry.episode = entry.episode.with(
+                start: isMissed && entry.mayBegin(with: episode, limits) ? episode.start : nil,
+                peakOf: context.marked(episode, in: lines[line]), end: entry.episode.end)
             if entry.isOver, !episode.isWatchedFault {
                 entry.alert.priority = max(entry.alert.priority, context.priority(of: entry, at: step.time))
             } else {
