@@ -63,9 +63,11 @@ struct AlarmContext: Hashable, Sendable {
     }
 
     /// Notes `Finding.isWithinLimits` and `pendingSide`, so that no later change of a limit joins or parts the rows of the line.
+    /// An alarm keeps the finding of its peak, so a count of readings that still grows would be wrong at its end.
     func marked(_ episode: AnomalyEpisode, in line: [AlertEntry]) -> AnomalyEpisode {
-        guard episode.kind == .anomaly, !episode.isWatchedFault else { return episode }
         var marked = episode
+        if episode.end == nil { marked.finding.removeReadings() }
+        guard episode.kind == .anomaly, !episode.isWatchedFault else { return marked }
         let known = line.first { $0.episode.peak == episode.peak }?.episode.finding
         let broken = knownLimits?.limits(of: episode.series, at: episode.peak).filter { !$0.holds(episode.value) }
         if line.contains(where: { $0.episode.isWatchedFault || $0.episode.finding.isWithinLimits }) {

@@ -181,6 +181,13 @@ extension Finding {
         reason += " (\(ReasonText.readings(count)))"
     }
 
+    /// Undoes `add(readings:)`.
+    package mutating func removeReadings() {
+        guard let tail = readings.map({ " (\(ReasonText.readings($0)))" }), reason.hasSuffix(tail) else { return }
+        readings = nil
+        replace(tail: tail, by: "")
+    }
+
     package func noticed(by node: String) -> Finding {
         var finding = self
         (finding.sign, finding.observer, finding.reason) = (.system, node, reason + ReasonText.noticedMark + node)

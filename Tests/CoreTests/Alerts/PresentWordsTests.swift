@@ -15,4 +15,19 @@ struct PresentWordsTests {
         #expect(reminder.text.contains(/"present":\{[^}]*"finding":\{"kind":"base_load"/))
         #expect(site.alarm?.alert.episode.value == 500, "the record keeps the worst")
     }
+
+    /// The store counts the readings so far, and the live feed then ends the alarm.
+    @Test func theEndRepeatsNoCountFromTheMiddleOfAnAlarm() {
+        var (bench, stored) = (AlertBench.sender(), AlertBench.episode("d", 0))
+        stored.finding.add(readings: 2)
+        bench.wait(30)
+        bench.answerLook { $0.episodes = [stored] }
+        bench.wait(3)
+        #expect(bench.deliverAll().count == 1)
+        bench.give(.heard([AlertBench.episode("d", 0, 33)]))
+        bench.wait(120)
+        bench.recordAll()
+        let end = BodyText(bench.answerPosts())
+        #expect(end.has("event", #""end""#) && end.has("reason", #""far""#), "\(end.text)")
+    }
 }
