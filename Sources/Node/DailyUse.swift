@@ -39,6 +39,7 @@ struct DailyUse {
         func midnight(_ time: Instant) -> Instant {
             CalendarUnit.day.period(around: time, on: node.archive.localClock).lowerBound
         }
+        await node.intake.storeHeld()
         var last = known.flatMap { $0 <= now ? $0 : nil }
         if last == nil { last = try await ReadingSearch.points(of: series, before: now, in: page).last?.time }
         // A utility sends each day on the next.
