@@ -64,6 +64,7 @@ package enum BackdatedTable {
     fileprivate static func notes(after last: Reading?, limit: Int, _ connection: some SQLConnection) throws
         -> [BackdatedReading]
     {
+        guard try connection.hasRows(in: "backdated_readings") else { return [] }
         let sql = """
             SELECT device, metric, time, value, step, followed FROM backdated_readings
             WHERE (device, metric, time) > ($1, $2, $3) ORDER BY device, metric, time LIMIT $4

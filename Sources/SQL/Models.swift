@@ -5,7 +5,7 @@ package import Telemetry
 extension SQLStore {
     package func modelsRevision() async throws(StoreError) -> UInt64 {
         try await read("reading the revision of the models") { connection in
-            UInt64(bitPattern: try connection.int64("SELECT models_revision FROM flock") ?? 0)
+            UInt64(bitPattern: try connection.poll("SELECT models_revision FROM flock") ?? 0)
         }
     }
 

@@ -18,10 +18,32 @@ package protocol SQLConnection {
         _ sql: String, _ values: [SQLValue], _ decode: (Row) throws(StoreError) -> T?
     ) throws(Fault) -> [T]
 
+    /// A `select` that every node repeats all day. The server may plan it only once, so neither its arguments nor the
+    /// sizes of its tables may matter to its plan.
+    func poll<T>(
+        _ sql: String, _ values: [SQLValue], _ decode: (Row) throws(StoreError) -> T?
+    ) throws(Fault) -> [T]
+
     func fault(_ error: StoreError) -> Fault
 }
 
 extension SQLConnection {
+    package func poll<T>(
+        _ sql: String, _ values: [SQLValue], _ decode: (Row) throws(StoreError) -> T?
+    ) throws(Fault) -> [T] {
+        try select(sql, values, decode)
+    }
+
+    /// Like `int64`, as a `poll`.
+    package func poll(_ sql: String, _ values: [SQLValue] = []) throws(Fault) -> Int64? {
+        try poll(sql, values) { $0.isNull(0) ? nil : $0.int64(0) }.first
+    }
+
+    /// Polls a table that is usually empty.
+    func hasRows(in table: String) throws(Fault) -> Bool {
+        try !poll("SELECT 1 FROM \(table) LIMIT 1", []) { _ in true }.isEmpty
+    }
+
     /// The first column of the first row; nil if there is no row or the column is NULL.
     package func int64(_ sql: String, _ values: [SQLValue] = []) throws(Fault) -> Int64? {
         try select(sql, values) { $0.isNull(0) ? nil : $0.int64(0) }.first

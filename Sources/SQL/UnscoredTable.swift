@@ -39,6 +39,7 @@ package enum UnscoredTable {
 extension SQLStore {
     package func unscoredSpans(after id: Int64, limit: Int) async throws(StoreError) -> [UnscoredSpan] {
         try await read("looking for unscored readings") { connection in
+            guard try connection.hasRows(in: "unscored_spans") else { return [] }
             let sql = """
                 SELECT span.series, devices.name, series.metric, span.since, span.through, span.revision, span.is_scored
                 FROM unscored_spans AS span CROSS JOIN series CROSS JOIN devices

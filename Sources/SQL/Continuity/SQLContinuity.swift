@@ -49,15 +49,15 @@ package struct SQLContinuity<Base: ContinuingStore>: ContinuityStore {
         return try await marking {
             try await store.read("reading the marks") { connection in
                 // A pooler can lead an open connection to a standby, whose lag is no step back.
-                if connection.dialect == .postgres, try connection.int64("SELECT pg_is_in_recovery()") != 0 {
+                if connection.dialect == .postgres, try connection.poll("SELECT pg_is_in_recovery()") != 0 {
                     throw StoreError(.unavailable, "the server is a standby: point --store at the primary")
                 }
                 var view = StoreView(flock: flock)
                 for log in logs {
-                    let rows = try connection.select(CheckpointTable.ofLog, [.log(log)], CheckpointTable.row)
+                    let rows = try connection.poll(CheckpointTable.ofLog, [.log(log)], CheckpointTable.row)
                     view.positions[log] = rows.first?.position
                 }
-                let marks = try connection.select("SELECT node, count, time, since, lost, step FROM marks", []) {
+                let marks = try connection.poll("SELECT node, count, time, since, lost, step FROM marks", []) {
                     ($0.text(0), Self.mark($0))
                 }
                 view.marks = Dictionary(marks) { first, _ in first }
@@ -122,8 +122,9 @@ package struct SQLContinuity<Base: ContinuingStore>: ContinuityStore {
         let sum = "SELECT CAST(coalesce(sum(id % \(Self.modulus) + 1), 0) AS bigint) \(rows)"
         let expected: Int64 = known.reduce(0) { $0 + $1 % Self.modulus + 1 }
         return try await store.read("listing deletions and imports") { connection in
-            let first = try connection.int64(excess, [.int64(first)]) ?? first
-            guard try connection.int64(sum, [.int64(first)]) != expected else { return nil }
+            guard try !known.isEmpty || connection.hasRows(in: "deeds") else { return nil }
+            let first = try connection.poll(excess, [.int64(first)]) ?? first
+            guard try connection.poll(sum, [.int64(first)]) != expected else { return nil }
             return (Set(try connection.select("SELECT id \(rows)", [.int64(first)]) { $0.int64(0) }), first)
         }
     }

@@ -21,13 +21,15 @@ struct PlantRows<Connection: SQLConnection> {
         for table in ["name_stamp", "setup"] { _ = try connection.int64("SELECT revision FROM \(table) \(lock)") }
     }
 
-    func hasReleasedWrites() throws -> Bool {
-        try connection.int64("SELECT is_first FROM released_writes LIMIT 1") != nil
-    }
+    func hasReleasedWrites() throws -> Bool { try connection.hasRows(in: "released_writes") }
 
     /// One statement reads the head and the facts, so that they agree.
     /// - Returns: nil while the writes of an earlier release wait.
     func news(after sequence: Int64) throws -> (PlantHead, PlantParcel)? {
+        let settled = "SELECT clock, digest, sequence FROM plant_head WHERE NOT EXISTS (SELECT 1 FROM released_writes)"
+        if let head = try connection.poll(settled, [], { Self.head($0, 0) }).first, head.sequence == sequence {
+            return (head, PlantParcel([], changes: []))
+        }
         guard try !hasReleasedWrites() else { return nil }
         var head = PlantHead()
         let facts: [Fact] = try connection.select(

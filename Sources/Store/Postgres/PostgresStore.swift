@@ -202,7 +202,7 @@ package final class PostgresStore: ReadingStore, ModelStore, AlertStore, FaultSt
 
     package func deletions() async throws(StoreError) -> Int64 {
         try await use(flusher, "reading the count of deletions", isRead: true) { link throws(Failure) in
-            try link.query("SELECT max(deletions) FROM flock").int64(0, 0)
+            try link.polled("SELECT max(deletions) FROM flock").int64(0, 0)
         }
     }
 
@@ -243,7 +243,7 @@ package final class PostgresStore: ReadingStore, ModelStore, AlertStore, FaultSt
     /// Reads the checkpoint after all of this node's commits, including one left in flight by a broken connection.
     package func checkpoint(of log: LogID) async throws(StoreError) -> Checkpoint? {
         try await use(writer, "reading the checkpoint of \(log)", isRead: true) { link throws(Failure) in
-            try link.select("\(CheckpointTable.ofLog) FOR SHARE", [.log(log)], CheckpointTable.row).first
+            try link.poll("\(CheckpointTable.ofLog) FOR SHARE", [.log(log)], CheckpointTable.row).first
         }
     }
 

@@ -29,6 +29,12 @@ extension Link: SQLConnection {
         try query(sql, values.map { Parameter($0) }).decoded(decode)
     }
 
+    func poll<T>(
+        _ sql: String, _ values: [SQLValue], _ decode: (Row) throws(StoreError) -> T?
+    ) throws(Failure) -> [T] {
+        try polled(sql, values.map { Parameter($0) }).decoded(decode)
+    }
+
     func fault(_ error: StoreError) -> Failure { .store(error) }
 }
 

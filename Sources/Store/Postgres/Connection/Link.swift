@@ -22,6 +22,7 @@ final class Link {
     var isPooled = false
     /// When the server was last confirmed to be writable.
     var writesCheckedAt = Moment(microseconds: 0)
+    private var polls = PreparedPolls()
 
     /// - Parameter connection: connected and in non-blocking mode; closed with this object.
     init(_ connection: OpaquePointer) {
@@ -57,6 +58,23 @@ final class Link {
         if isPooled, isIdle { return try pipeline([statement])[0] }
         try send(statement)
         return try answer(until: deadline())
+    }
+
+    /// Like `query`, for `SQLConnection.poll`. A pooler's next backend would not know a prepared statement.
+    func polled(_ sql: String, _ parameters: [Parameter] = []) throws(Failure) -> Rows {
+        guard !isPooled, let (name, isNew) = polls.name(of: sql) else { return try query(sql, parameters) }
+        do throws(Failure) {
+            if isNew {
+                let types = parameters.map(\.type)
+                guard PQsendPrepare(connection, name, sql, Int32(types.count), types) == 1 else { throw lost() }
+                _ = try answer(until: deadline())
+            }
+            try send(Statement(sql, parameters), preparedAs: name)
+            return try answer(until: deadline())
+        } catch {
+            polls.forget(sql)
+            throw error
+        }
     }
 
     /// Runs semicolon-separated statements that have no parameters.
@@ -100,7 +118,7 @@ final class Link {
         return all
     }
 
-    private func send(_ statement: Statement) throws(Failure) {
+    private func send(_ statement: Statement, preparedAs name: String? = nil) throws(Failure) {
         let types = statement.parameters.map(\.type)
         let lengths = statement.parameters.map { Int32(clamping: $0.bytes?.count ?? 0) }
         let formats = [Int32](repeating: 1, count: types.count)
@@ -115,6 +133,9 @@ final class Link {
                 defer { offset += Int(length) }
                 guard parameter.bytes != nil else { return nil }
                 return bytes.baseAddress.map { ($0 + offset).assumingMemoryBound(to: CChar.self) }
+            }
+            if let name {
+                return PQsendQueryPrepared(connection, name, Int32(types.count), values, lengths, formats, 1)
             }
             return PQsendQueryParams(
                 connection, statement.sql, Int32(types.count), types, values, lengths, formats, 1)

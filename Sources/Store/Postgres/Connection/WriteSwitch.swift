@@ -21,7 +21,7 @@ enum WriteSwitch {
     /// - Parameter toWrite: False for a reading session. It may use a read-only primary, which has all data, but not a
     ///   standby, which may lag.
     static func obstacle(_ link: Link, toWrite: Bool) throws(Failure) -> String? {
-        let row = try link.query(state)
+        let row = try link.polled(state)
         if row.bool(0, 0) { return "it is a standby" }
         return toWrite && row.bool(0, 1) ? "default_transaction_read_only is on" : nil
     }
