@@ -5,7 +5,7 @@ package import NIOCore
 package struct RefusalPace {
     /// A refusal costs about a fiftieth of this.
     private static let spacing = TimeAmount.milliseconds(2)
-    /// Far below the five seconds after which common senders give up.
+    /// A sender that gives up before its answer never learns when to come back.
     private static let pauseMax = TimeAmount.seconds(2)
 
     private var lastDue = NIODeadline.distantPast
