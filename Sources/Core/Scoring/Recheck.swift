@@ -93,6 +93,7 @@ struct Recheck: Hashable, Sendable {
 }
 
 extension [Recheck] {
+    /// Maximum number of spans that wait. Each step of the clock adds one.
     private static let countMax = 4
 
     /// A span before a step covers all later readings. So if too many wait, the one that begins last gives way.

@@ -10,7 +10,6 @@ extension SeriesState {
     static let firstLookBack: Int64 = 900_000_000
     /// Other nodes get this many microseconds to store their readings of a span.
     private static let settleFor: Int64 = 30_000_000
-    /// Maximum number of spans that wait. Each step of the clock adds one.
 
     /// Notes the span before a live reading unless that came at the series' steady pace.
     mutating func suspectGap(before reading: Arrival) {
