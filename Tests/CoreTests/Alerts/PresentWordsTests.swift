@@ -1,3 +1,4 @@
+import Alerting
 import Core
 import Ports
 import Telemetry
