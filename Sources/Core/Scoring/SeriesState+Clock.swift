@@ -64,7 +64,7 @@ extension SeriesState {
         unsaved.noteNews()
     }
 
-    /// Takes what a stored state knows and this one lacks, because it began while the store was away.
+    /// Takes what a stored state knows and this one lacks, because it began without the store. A replay may give both one time.
     mutating func complete(from stored: SeriesState) {
         if !rhythm.isKnown, stored.rhythm.isKnown {
             let unheardFor = rhythm.unheardFor
@@ -73,12 +73,12 @@ extension SeriesState {
             rhythm.unheardFor = unheardFor
         }
         guard let time, let other = stored.time else { return }
-        if other < time, stored.detector.knowsMore(than: detector) {
+        if other <= time, stored.detector.knowsMore(than: detector) {
             detector = stored.detector
             unsaved.noteNews()
         }
         // Old readings that are newer than a live series' latest are no history.
-        let isLive = verdict.isLate && other < time && stored.isLive(at: lastHeard)
+        let isLive = verdict.isLate && other <= time && stored.isLive(at: lastHeard)
         if isLive {
             var live = verdict
             live.isLate = false

@@ -134,6 +134,25 @@ struct StateReplayTests {
         #expect(forgetful.send(50) + forgetful.send(5, adding: 60) != verdicts)
     }
 
+    /// The store gets the successor's readings before it gives the rows, so their replay ends at the same reading.
+    @Test(arguments: [1, 30]) func aSuccessorThatBeganWithoutTheStoreKeepsWhatWasLearned(rounds: Int) {
+        var owner = Owner()
+        owner.send(9_000)
+        var next = owner
+        next.bench.core = SlotCore(slot: SlotBench.slot)
+        for event in [SlotCore.Event.owned(from: nil), .warmFailed] { next.bench.handle(event) }
+        next.send(rounds)
+        func isLearning() -> Bool {
+            next.bench.core.series?[Self.all[0]]?.learnsUntil(as: Self.all[0], next.bench.models) != nil
+        }
+        #expect(isLearning())
+        next.rows = owner.rows
+        let rows = StateReplay.rows(of: next.saved, next.bench.models, at: next.wall)
+        #expect(rows.first?.time == next.newest)
+        next.bench.handle(.warmed(rows, []))
+        #expect(!isLearning())
+    }
+
     /// The flushes of a large owner fall behind a backlog, so its rows can be from the middle of one.
     @Test(arguments: [20, 60, 600] as [Int64]) func aSuccessorCatchesUpFromARowOfABacklog(seconds: Int64) {
         var owner = Owner()

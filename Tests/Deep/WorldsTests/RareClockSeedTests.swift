@@ -9,6 +9,11 @@ import Testing
         expectNoFinding(in: OracleWorld(seed: 2_240_210, hasReader: true, savesSeldom: true))
     }
 
+    /// The owner starts without the store, and the replay later reaches the newest reading that it has heard.
+    @Test func aSeriesIsLiveAgainOnceItsRowIsRead() {
+        expectNoFinding(in: OracleWorld(seed: 2_274_427, savesSeldom: true))
+    }
+
     @Test func theNextSenderTellsNoRecoveryBetweenTwoSilences() { expectNoFinding(in: OracleWorld(seed: 1_888_713)) }
 
     @Test func theNextOwnerKnowsThatTheClockHasLeapt() {
