@@ -17,6 +17,8 @@ struct StateReplayTests {
         /// The rounds after which a row was saved, and the number of those in which the store heard of the device.
         var saves: [Int] = []
         var heardCount = 0
+        /// The silences that readings have ended since the slot was opened.
+        var ends: [SilenceEnd] = []
         var round = 0
         var random = SeededGenerator(seed: 3)
         /// What the last metric reports instead of a measurement.
@@ -53,7 +55,9 @@ struct StateReplayTests {
                         position: LogPosition(UInt64(3 * round)) + call.count)
                     if lag > ReadingBatch.historyAge { call.markAsHistory(call.count - 1) }
                 }
-                let verdicts = SlotBench.verdicts(bench.handle(.score(.init(UInt64(round)), call, call.parts[0])))
+                let effects = bench.handle(.score(.init(UInt64(round)), call, call.parts[0]))
+                for case .silenceEnded(let end) in effects { ends.append(end) }
+                let verdicts = SlotBench.verdicts(effects)
                 for (index, verdict) in verdicts.enumerated() {
                     stored[all[index], default: []].append(
                         HistoryPoint(
@@ -75,6 +79,7 @@ struct StateReplayTests {
         /// The owner that takes over after a crash.
         func successor(_ saved: SavedRows? = nil) -> Owner {
             var next = self
+            next.ends = []
             next.bench.core = SlotCore(slot: SlotBench.slot)
             next.bench.open(StateReplay.rows(of: saved ?? self.saved, bench.models, at: wall))
             return next
@@ -151,6 +156,35 @@ struct StateReplayTests {
         #expect(rows.first?.time == next.newest)
         next.bench.handle(.warmed(rows, []))
         #expect(!isLearning())
+    }
+
+    /// The owner that hears the device again either dies before it saves, or has begun without the store.
+    @Test(arguments: [24, 55], [false, true]) func aReplayLeavesASilenceItsEnd(quietRounds: Int, isBlind: Bool) throws {
+        var (owner, found) = (Owner(), [Silence]())
+        for _ in 0..<10 * quietRounds {
+            owner.bench.now = owner.bench.now.advanced(byMicroseconds: 1_000_000)
+            found += owner.bench.core.takeSilences(owner.bench.now, noticed: owner.wall, atMost: 9)
+            owner.flush()
+        }
+        let silence = try #require(found.first)
+        owner.round += quietRounds
+        var next = owner
+        if isBlind {
+            next.bench.core = SlotCore(slot: SlotBench.slot)
+            for event in [SlotCore.Event.owned(from: nil), .warmFailed] { next.bench.handle(event) }
+        }
+        next.send(3)
+        next.rows = owner.rows
+        var ends: [SilenceEnd] = []
+        if isBlind {
+            let rows = StateReplay.rows(of: next.saved, next.bench.models, at: next.wall)
+            for case .silenceEnded(let end) in next.bench.handle(.warmed(rows, [])) { ends.append(end) }
+        } else {
+            next = next.successor()
+            next.send(1)
+            ends = next.ends
+        }
+        #expect(ends.contains { $0.series == silence.series && $0.start == silence.start })
     }
 
     /// The flushes of a large owner fall behind a backlog, so its rows can be from the middle of one.
