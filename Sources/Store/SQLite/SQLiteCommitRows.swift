@@ -53,11 +53,14 @@ struct SQLiteCommitRows {
             if !isScored || verdicts.isLate[index], batch.awaitsOwner(index) {
                 unscored.append((id, readings.times[index].microseconds, isScored))
             }
+            // Two places take a byte in a block instead of nine. Rows get the same, since a file later packs them as they are.
+            let score = verdicts.scores[index]
             // Adding 0 to the value turns −0 into 0.
             rows.append(
                 SQLiteCommitRow(
                     series: id, time: readings.times[index].microseconds, value: readings.values[index] + 0,
-                    score: verdicts.scores[index], model: models[Int(verdicts.modelIndices[index])],
+                    score: verdicts.results[index] == .normal ? ScoreColumn.cut(score) : score,
+                    model: models[Int(verdicts.modelIndices[index])],
                     batch: number, index: Int32(truncatingIfNeeded: index),
                     result: verdicts.results[index], isLate: verdicts.isLate[index],
                     reason: reason == nil ? -1 : Int32(truncatingIfNeeded: reasons.count - 1)))
@@ -83,14 +86,12 @@ struct SQLiteCommitRows {
     }
 
     /// The rows as blocks hold them, in order and without duplicates.
-    ///
-    /// A normal reading's score keeps two places, which takes a byte instead of eight.
     var readings: [StoredReading] {
         order.map { index in
             let row = rows[Int(index)]
             return StoredReading(
                 series: row.series, time: row.time, value: row.value,
-                score: row.result == .normal ? ScoreColumn.cut(row.score) : row.score, model: row.model,
+                score: row.score, model: row.model,
                 result: row.result, isLate: row.isLate, reason: row.reason < 0 ? nil : reasons[Int(row.reason)])
         }
     }

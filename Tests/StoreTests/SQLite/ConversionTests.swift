@@ -62,6 +62,15 @@ import Testing
         #expect(try await store.wholeHistory(of: Self.series).count == 20_010)
     }
 
+    @Test func aScoreIsTheSameBeforeAndAfterTheFileGoesOver() async throws {
+        for seconds in [0..<19_999, 19_999..<20_010] as [Range<Int64>] {
+            let verdicts = seconds.map { _ in Make.verdict(.normal, score: 0.123_456) }
+            try await store.append(Make.readings(Self.series, seconds), verdicts: verdicts)
+            #expect(Set(try await store.wholeHistory(of: Self.series).map(\.score)) == [0.12])
+        }
+        #expect(try version() == [6])
+    }
+
     @Test func rowsAreKeptUntilTheNextUpgrade() async throws {
         try await store.begin(.rows)
         for second in [0, 10_000] as [Int64] { #expect(try await !isDue(["n0"], atSecond: second)) }
