@@ -21,6 +21,12 @@ import Testing
         #expect(world.findings + world.falseEnds == [])
     }
 
+    /// A sender without the store gives a return a row of its own, whose worst value later lies within the limits.
+    @Test(arguments: [2_270_690, 2_280_344, 2_290_156] as [UInt64]) func aLaterPeakDoesNotPartAnAlarm(seed: UInt64) {
+        let world = PlantWorld(seed: seed)
+        #expect(world.findings + world.falseEnds == [])
+    }
+
     /// Values beyond a milder limit follow the alarm of a graver one, and a brief return precedes another fault.
     @Test(arguments: [2_240_461, 2_111_542, 2_026_660]) func aValueBeyondALimitContinuesItsAlarm(seed: UInt64) {
         let world = PlantWorld(seed: seed)

@@ -42,7 +42,7 @@ extension AnomalyEpisode {
         let peak = other ?? self
         var episode = AnomalyEpisode(
             id: id ?? self.id, kind: kind, series: series, start: start ?? self.start, peak: peak.peak, end: end,
-            score: peak.score, value: peak.value, finding: peak.finding, model: peak.model)
+            score: peak.score, value: peak.value, finding: peak.finding.replacing(finding), model: peak.model)
         episode.types = types.isEmpty ? peak.types : types
         (episode.hasSeveralReadings, episode.otherSince) = (hasSeveralReadings, otherSince)
         episode.ending = end == nil ? nil : ending

@@ -10,10 +10,11 @@ extension Alert {
         var alert = self
         let latest = [self, other].filter { $0.through == max(through, other.through) }
         let end = latest.compactMap { one in one.episode.end.map { (one.corrections, $0) } }.max(by: <)?.1
-        let peak = other.isAsBad(as: self) ? other.episode : episode
+        let (peak, lesser) = other.isAsBad(as: self) ? (other.episode, episode) : (episode, other.episode)
         alert.episode = AnomalyEpisode(
             id: id, kind: episode.kind, series: episode.series, start: min(episode.start, other.episode.start),
-            peak: peak.peak, end: end, score: peak.score, value: peak.value, finding: peak.finding, model: peak.model)
+            peak: peak.peak, end: end, score: peak.score, value: peak.value,
+            finding: peak.finding.replacing(lesser.finding), model: peak.model)
         alert.episode.types = episode.types
         alert.episode.limitSince = limitSince(joining: other)
         alert.episode.ending = latest.compactMap(\.episode.ending).max()

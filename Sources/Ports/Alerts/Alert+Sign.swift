@@ -75,3 +75,13 @@ extension AnomalyEpisode {
         return !own.overlaps(others)
     }
 }
+
+extension Finding {
+    /// This finding as the new peak of an alarm. A row that has been beyond a limit stays a return of that limit's alarm.
+    package func replacing(_ former: Finding) -> Finding {
+        guard let side = former.pendingSide, pendingSide == nil, limitID == nil else { return self }
+        var finding = self
+        (finding.pendingSide, finding.isWithinLimits) = (side, false)
+        return finding
+    }
+}
