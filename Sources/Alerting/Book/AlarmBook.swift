@@ -169,6 +169,7 @@ struct AlarmBook: Hashable, Sendable {
     /// Takes up the stored alerts, which another sender may have written.
     mutating func restore(_ alerts: [Alert], isCopy: Bool, _ step: inout Step) {
         stored.restore(alerts, isCopy: isCopy, to: &lines, &incidents, &context, &step)
+        for over in lines.endedTwins(of: alerts, at: step.time) { hear(over, .store, &step) }
     }
 
     mutating func editIncidents(_ change: (inout IncidentBook, inout AlarmLines, AlarmContext) -> Void) {

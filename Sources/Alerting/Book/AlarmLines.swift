@@ -1,3 +1,4 @@
+import Core
 import Ports
 import Telemetry
 
@@ -127,6 +128,19 @@ struct AlarmLines: Hashable, Sendable {
         return breaches.times(
             of: entry, from: start, after: rows.compactMap(\.end).filter { $0 <= start }.max(),
             overlapping: alerts.filter { $0.episode.start < own && own < $0.episode.end ?? own })
+    }
+
+    /// The learned faults that this sender has seen end, and that another's rows still show as active. Such a row would take up
+    /// the next fault without a message.
+    func endedTwins(of rows: [Alert], at now: Instant) -> [AnomalyEpisode] {
+        let active = rows.filter { $0.episode.end == nil && $0.episode.kind == .anomaly && !$0.episode.isWatchedFault }
+        return active.flatMap { row in
+            self[AlertLine(row.episode)].filter {
+                $0.episode.id != row.id && !$0.isRestored && !$0.episode.isWatchedFault
+                    && $0.alert.through <= row.through
+                    && $0.episode.end.map { row.through < $0 && $0 <= now } == true
+            }.map { $0.episode.with(start: $0.alert.through, end: $0.episode.end) }
+        }
     }
 
     /// See `ProvenBreaches.start`.

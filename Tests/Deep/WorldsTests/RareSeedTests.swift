@@ -276,6 +276,13 @@ import Testing
     @Test(arguments: [920_292, 920_496])
     func aCorrectedClockLosesNoDigestAndTeachesNoLevel(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
 
+    @Test func aRowOfAnotherSenderEndsWithItsFaultAndHidesNoFurtherOne() {
+        let report = DeliveryReport(seed: 2_010_001, course: .faults) {
+            try JSONSerialization.jsonObject(with: Data($0))
+        }
+        #expect(report.problems == [])
+    }
+
     /// In these, three or four devices fall silent at about the same time.
     @Test(
         arguments: [(700_002, .stutter), (700_011, .faults), (700_019, .faults)] as [(UInt64, DeliveryReport.Course)])
