@@ -105,7 +105,7 @@ struct OwnersWord {
             let since = fault.limitSince
         {
             return fault.end != nil && fault.provenEnd == nil
-                && now.microseconds(since: since) > ReadingBatch.historyAge
+                && now.microseconds(since: since).magnitude > ReadingBatch.historyAge
         }
         guard let condition = lastWord(on: fault.series), !condition.isBehind, fault.provenEnd == nil,
             condition.breachedSince ?? .distantFuture <= fault.end ?? .distantFuture

@@ -176,8 +176,9 @@ extension SlotCore.Open {
             if let known = series[row.series] {
                 if let end = SilenceEnd(of: row.series, between: known, and: stored) { ended.append(end) }
                 guard isLaterTaken, known.age.map({ row.age.isNewer(than: $0) }) ?? true else {
-                    // The series was heard here after the clock had gone behind its stored reading.
-                    if !isLaterTaken, !known.isAwaited, !known.isSilenceNoticed, known.vigil?.silence == nil,
+                    // The series was heard after the clock had gone behind its stored reading, here or by the owner before.
+                    let isHeard = !known.isAwaited || (known.isHeard && known.rhythm.unheardFor < stored.silentAfter)
+                    if !isLaterTaken, isHeard, !known.isSilenceNoticed, known.vigil?.silence == nil,
                         row.lastHeard.microseconds(since: known.lastHeard) > ReadingAge.lateMin
                     {
                         ended.append(SilenceEnd(series: row.series, start: row.time, end: row.time))

@@ -14,6 +14,19 @@ import Testing
         expectNoFinding(in: OracleWorld(seed: 2_274_427, savesSeldom: true))
     }
 
+    /// The sender's clock is in 1970, and it cannot ask the owner about a record that seems to have ended.
+    @Test func aBreachFromBeforeTheStepDoesNotEndUnasked() {
+        expectNoFinding(in: OracleWorld(seed: 2_290_935, savesSeldom: true))
+    }
+
+    @Test func aReadingBeforeAHandOverEndsTheStoredSilence() {
+        expectNoFinding(in: OracleWorld(seed: 2_270_754, hasReader: true, savesSeldom: true))
+    }
+
+    @Test func aStoredReadingOfAnotherMetricEndsTheSilenceOfItsDevice() {
+        expectNoFinding(in: OracleWorld(seed: 2_274_527, savesSeldom: true))
+    }
+
     @Test func theNextSenderTellsNoRecoveryBetweenTwoSilences() { expectNoFinding(in: OracleWorld(seed: 1_888_713)) }
 
     @Test func theNextOwnerKnowsThatTheClockHasLeapt() {

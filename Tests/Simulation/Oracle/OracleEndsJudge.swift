@@ -53,9 +53,12 @@ struct OracleEndsJudge {
             let heard = world.plant.probes.filter {
                 episode.isSilenceOfSeries ? $0.series == episode.series : $0.series.device == episode.series.device
             }
+            let startsOfSilence = heard.compactMap { probe in
+                probe.samples.last { world.stamp(of: $0.at, probe) == alert.through }?.arrival
+            }
+            let last = startsOfSilence.max() ?? .max - 1
             lasts = !heard.contains { probe in
                 // The sender may learn late of a later reading. That ends the silence unless the next one is overdue.
-                let last = probe.samples.last { world.stamp(of: $0.at, probe) == alert.through }?.arrival ?? .max - 1
                 let fresh = max(last + 1, probe.interval == 0 ? 0 : world.age - 3 * probe.interval)
                 return probe.samples.contains { min(since, fresh) <= $0.arrival && $0.arrival <= world.age }
             }
