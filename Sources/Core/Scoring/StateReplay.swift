@@ -80,30 +80,17 @@ package enum StateReplay {
         for rows in Dictionary(grouping: saved.rows, by: \.series.device).values
         where rows.contains(where: { saved.later[$0.series] != nil }) {
             let states = rows.map { (name: $0.series, state: SeriesState($0)) }
+            // Only the state from before a device's silence can end it in the store.
+            let last = rows.compactMap { saved.silentSince[$0.series] }.min() ?? .distantFuture
             let readings = zip(rows, states).filter { mayStart(from: $1.state) }.flatMap { row, _ in
                 let limits = models.limits.limits(of: row.series)
                 return RowTrail.of(row, among: saved.later[row.series] ?? [], at: wall)
-                    .prefix { !limits.areBroken(by: $0.value) }
+                    .prefix { $0.time <= last && !limits.areBroken(by: $0.value) }
                     .map { Reading(series: row.series, time: $0.time, value: $0.value) }
             }.sorted { ($0.time, $0.series) < ($1.time, $1.series) }
-            for row in replay(beforeSilence(readings, after: states.map(\.state)), on: states, models) {
-                replayed[row.series] = row
-            }
+            for row in replay(readings, on: states, models) { replayed[row.series] = row }
         }
         return saved.rows.map { replayed[$0.series] ?? $0 }
-    }
-
-    /// Only the state from before a device's silence can end it in the store, so a replay must not go past one.
-    private static func beforeSilence(_ readings: [Reading], after states: [SeriesState]) -> [Reading] {
-        guard let rhythm = Rhythm.dueFirst(of: states.map { ($0.lastHeard, $0.rhythm) }),
-            var newest = states.compactMap(\.time).max()
-        else { return readings }
-        // A silence goes by the times of receipt, which may be a little further apart.
-        let pauseMax = max(rhythm.silentAfter - RowTrail.lagMax, rhythm.silentAfter / 2)
-        return readings.prefix { reading in
-            defer { newest = max(newest, reading.time) }
-            return reading.time.microseconds(since: newest) <= pauseMax
-        }
     }
 
     /// The saved states with the newest values of their trails, which is all that `/latest` needs.

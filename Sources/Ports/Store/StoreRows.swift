@@ -159,8 +159,16 @@ package struct SavedRows: Sendable {
     package var lacking: Set<Slot> = []
     /// The first readings after each row that may have a `RowTrail`. Only a `SparingStore` gives them.
     package var later: [Series: [HistoryPoint]] = [:]
+    /// For the `followed` rows, the start of the first silence at or after each that has no end yet.
+    package var silentSince: [Series: Instant] = [:]
 
     package init() {}
+
+    /// The places of the rows whose device has `later` readings.
+    package var followed: [Int] {
+        let devices = Set(later.keys.lazy.map(\.device))
+        return devices.isEmpty ? [] : rows.indices.filter { devices.contains(rows[$0].series.device) }
+    }
 }
 
 /// The times of a series' readings that its owner has yet to look at (`ScoredBatch.awaitsOwner`).

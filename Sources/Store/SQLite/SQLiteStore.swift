@@ -160,6 +160,7 @@ package final class SQLiteStore: ReadingStore, ModelStore, AlertStore, FaultStor
             var saved = SavedRows()
             while try select.step() { LatestTable.add(select, to: &saved) }
             saved.later = try tables.readings(after: saved.rows)
+            saved.silentSince = try tables.silences(after: saved.followed.map { saved.rows[$0] })
             return saved
         }
     }

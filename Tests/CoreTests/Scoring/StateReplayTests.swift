@@ -19,6 +19,8 @@ struct StateReplayTests {
         var heardCount = 0
         /// The silences that readings have ended since the slot was opened.
         var ends: [SilenceEnd] = []
+        /// Those that the store has without an end.
+        var silences: [Silence] = []
         var round = 0
         var random = SeededGenerator(seed: 3)
         /// What the last metric reports instead of a measurement.
@@ -38,6 +40,7 @@ struct StateReplayTests {
             var saved = SavedRows()
             saved.rows = all.compactMap { rows[$0] }
             for row in saved.rows { saved.later[row.series] = stored[row.series]?.filter { $0.time > row.time } }
+            for silence in silences { saved.silentSince[silence.series] = silence.start }
             return saved
         }
 
@@ -159,15 +162,22 @@ struct StateReplayTests {
     }
 
     /// The owner that hears the device again either dies before it saves, or has begun without the store.
-    @Test(arguments: [24, 55], [false, true]) func aReplayLeavesASilenceItsEnd(quietRounds: Int, isBlind: Bool) throws {
+    /// The shortest silence comes from a report that the device is offline.
+    @Test(arguments: [1, 24, 55], [false, true]) func aReplayLeavesASilenceItsEnd(quietRounds: Int, isBlind: Bool)
+        throws
+    {
         var (owner, found) = (Owner(), [Silence]())
+        if quietRounds == 1 {
+            let report = OfflineReport(device: Self.all[0].device, cause: .offline, time: .distantFuture, after: nil)
+            found = owner.bench.core.take(report, noticed: owner.wall) ?? []
+        }
         for _ in 0..<10 * quietRounds {
             owner.bench.now = owner.bench.now.advanced(byMicroseconds: 1_000_000)
             found += owner.bench.core.takeSilences(owner.bench.now, noticed: owner.wall, atMost: 9)
             owner.flush()
         }
         let silence = try #require(found.first)
-        owner.round += quietRounds
+        (owner.round, owner.silences) = (owner.round + quietRounds, found)
         var next = owner
         if isBlind {
             next.bench.core = SlotCore(slot: SlotBench.slot)

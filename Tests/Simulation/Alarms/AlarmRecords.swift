@@ -14,7 +14,7 @@ struct AlarmRecords {
     /// Each series' readings in the order of their times.
     private(set) var readings: [Series: [Row]] = [:]
     private(set) var latest: [Series: LatestRow] = [:]
-    private var silences: [Silence] = []
+    private(set) var silences: [Silence] = []
     private var faults: [(episode: AnomalyEpisode, isTaken: Bool)] = []
     var alarms: [AlertID: Alarm] = [:]
     private(set) var deliveries: [AlertDelivery] = []

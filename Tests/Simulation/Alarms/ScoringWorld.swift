@@ -82,6 +82,9 @@ package class ScoringWorld: AlarmWorld {
         saved.rows = store.latest.values.sorted { $0.series < $1.series }
         for row in saved.rows where savesSeldom {
             saved.later[row.series] = store.history(of: row.series, from: row.time.advanced(byMicroseconds: 1))
+            saved.silentSince[row.series] = store.silences.filter {
+                $0.series == row.series && $0.start >= row.time && $0.end ?? $0.start == $0.start
+            }.map(\.start).min()
         }
         let rows = StateReplay.rows(of: saved, models, at: wall)
         handle(.warmed(rows, []))

@@ -1,4 +1,5 @@
 import Ports
+import SQL
 import Store
 import Telemetry
 import Testing
@@ -20,6 +21,20 @@ import Testing
             #expect(try await store.wholeHistory(of: series).count == 26)
             #expect(try await store.device(series.device)?.readings == 26)
         }
+    }
+
+    @Test(arguments: SQLiteStore.Layout.allCases)
+    func savedRowsComeWithTheSilenceThatHasNoEnd(layout: SQLiteStore.Layout) async throws {
+        let folder = try DatabaseFolder()
+        let (store, series) = (try await folder.prepared(layout), Make.series("d"))
+        try await store.append(Make.readings(series, 0..<9))
+        #expect(try await store.flush(latest: [Make.latest(series, 2)]).isEmpty)
+        let silences = [(1, nil), (3, Make.time(4)), (5, nil), (7, nil)].map { start, end in
+            Silence(
+                series: series, start: Make.time(start), noticed: Make.time(9), end: end, value: 1, usualInterval: 1)
+        }
+        #expect(try await store.note(silences, ended: []).isEmpty)
+        #expect(try await store.saved(in: [Slot(of: series.device)]).silentSince == [series: Make.time(5)])
     }
 
     @Test(arguments: SQLiteStore.Layout.allCases)

@@ -60,6 +60,7 @@ extension PostgresStore: SparingStore {
             let points = try await use(reader, doing, isRead: true) { link throws(Failure) in try query.points(link) }
             saved.later.merge(points, uniquingKeysWith: +)
         }
+        saved.silentSince = try await PostgresTrails.silences(after: saved, ids: found.ids, in: self)
         return saved
     }
 

@@ -24,6 +24,41 @@ struct PostgresTrails: Sendable {
         }
     }
 
+    /// See `SavedRows.silentSince`.
+    static func silences(after saved: SavedRows, ids: [Int64], in store: PostgresStore) async throws(StoreError)
+        -> [Series: Instant]
+    {
+        let followed = saved.followed.map { (id: ids[$0], row: saved.rows[$0]) }
+        var starts: [Series: Instant] = [:]
+        for first in stride(from: 0, to: followed.count, by: seriesMax) {
+            let part = Array(followed[first...].prefix(seriesMax))
+            let found = try await store.use(store.reader, "reading the silences after latest rows", isRead: true) {
+                link throws(Failure) in
+                try silences(after: part, link)
+            }
+            starts.merge(found, uniquingKeysWith: min)
+        }
+        return starts
+    }
+
+    private static func silences(after asked: [(id: Int64, row: LatestRow)], _ link: Link) throws(Failure) -> [Series:
+        Instant]
+    {
+        let rows = try link.query(
+            """
+            SELECT asked.place, silence.start FROM unnest($1, $2) WITH ORDINALITY AS asked (series, time, place), LATERAL (
+                SELECT start FROM silences
+                WHERE series = asked.series AND start >= asked.time AND coalesce(ended, start) = start
+                ORDER BY start LIMIT 1) AS silence
+            """, [.int64s(asked.map(\.id)), .times(asked.map(\.row.time))])
+        var starts: [Series: Instant] = [:]
+        for index in rows.indices {
+            let place = Int(clamping: rows.int64(index, 0)) - 1
+            if asked.indices.contains(place) { starts[asked[place].row.series] = rows[index].time(1) }
+        }
+        return starts
+    }
+
     func points(_ link: Link) throws(Failure) -> [Series: [HistoryPoint]] {
         let rows = try link.query(
             """

@@ -47,4 +47,21 @@ extension ReadingTables {
         }
         return later
     }
+
+    /// See `SavedRows.silentSince`.
+    func silences(after rows: [LatestRow]) throws(StoreError) -> [Series: Instant] {
+        let select = try connection.prepare(
+            """
+            SELECT start FROM silences WHERE series = ? AND start >= ? AND coalesce(ended, start) = start
+            ORDER BY start LIMIT 1
+            """)
+        var starts: [Series: Instant] = [:]
+        for row in rows {
+            try select.bind(try SeriesLookUp.id(of: row.series, connection), 1)
+            try select.bind(row.time.microseconds, 2)
+            while try select.step() { starts[row.series] = select.time(0) }
+            select.reset()
+        }
+        return starts
+    }
 }
