@@ -97,7 +97,10 @@ struct ScoringChores {
                 }
             }
             guard let orders = await scoring.whenLocal({ $0.trainingOrders }) else { return }
-            for await _ in orders { await scoring.whenLocal { await $0.trainReady() } }
+            for await _ in orders {
+                await scoring.whenLocal { await $0.trainReady() }
+                await scoring.whenLocal { await StateLoading.recollect(on: $0) }
+            }
         }
     }
 

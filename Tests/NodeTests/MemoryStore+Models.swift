@@ -84,6 +84,7 @@ extension MemoryStore {
 
     func sample(_ query: SampleQuery) async throws(StoreError) -> [SampledSeries] {
         try access { content in
+            content.samplesCount += 1
             let readings = content.readings.keys.filter { $0.series.metric == query.metric }
             return Dictionary(grouping: readings, by: \.series).sorted { $0.key < $1.key }.prefix(query.series).map {
                 var sample = SampledSeries($0.key)

@@ -34,6 +34,7 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
         var hanging: [CheckedContinuation<Void, Never>] = []
         /// Makes the registration of a first model wait.
         var modelsHang = false
+        var samplesCount = 0
         var commits = 0
         /// How many series `firstTimes` has been asked about.
         var searchedCount = 0

@@ -31,6 +31,23 @@ extension NodeTests {
         #expect((256..<300).allSatisfy { verdicts[old[$0]]?.model == ModelID(name: "temperature", version: 1) })
     }
 
+    @Test(arguments: [(155, false), (156, true)]) func aRestartKeepsTheReadingsForAFirstModel(more: Int, isEnough: Bool)
+        async throws
+    {
+        let (store, all) = (MemoryStore(), Self.series(readings: 100 + more))
+        let metric = all.series[0].metric
+        for part in [0..<100, 100..<all.count] {
+            try await withNode(store: store) { node in
+                try await node.intake.accept(all.slice(part))
+                try await until { store.content.withLock { $0.readings.count } == part.upperBound }
+                guard part.lowerBound > 0 else { return }
+                try await until { store.content.withLock { $0.samplesCount } > 0 }
+                if isEnough { try await until { (try? await store.modelVersions(of: metric, limit: 1).count) == 1 } }
+            }
+        }
+        #expect(try await store.modelVersions(of: metric, limit: 2).count == (isEnough ? 1 : 0))
+    }
+
     private static func tank(_ metric: String) -> Series {
         Series(device: DeviceID(unchecked: "tank"), metric: Metric(unchecked: metric))
     }

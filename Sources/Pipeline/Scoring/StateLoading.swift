@@ -27,6 +27,7 @@ package struct StateLoading {
     private var wanted: Set<Slot> = []
     /// Whether a slot has stopped waiting since the last portion, so that this is logged once.
     private var isOverdue = false
+    private var recollection = Recollection()
 
     mutating func ask(for slot: Slot) { wanted.insert(slot) }
 
@@ -84,6 +85,21 @@ package struct StateLoading {
         }
     }
 
+    /// Refills the training set of one metric once the states are there. A live reading may wait for another's training.
+    package static func recollect(on owner: isolated Scoring) async {
+        guard let query = owner.loading.recollection.query, owner.store.isReachable,
+            !owner.loading.progress.isMoving(owner.clock.moment),
+            let sampled = try? await owner.store.sample(query)
+        else { return }
+        var models = owner.models
+        var recollection = owner.loading.recollection
+        recollection.take(sampled, for: query, into: &models) {
+            owner.slots[Int(Slot(of: $0.device).number)].series?[$0]
+        }
+        (owner.models, owner.loading.recollection) = (models, recollection)
+        owner.trainingWakes.yield()
+    }
+
     /// The rows of some slots as of their last readings.
     static func rows(of slots: [Slot], on owner: isolated Scoring) async throws(StoreError) -> Loaded {
         let saved = try await owner.store.saved(in: slots)
@@ -117,6 +133,7 @@ package struct StateLoading {
             }
         }
         StateSaving.markChanged(loaded.unsaved, on: owner)
+        owner.loading.recollection.note(loaded.rows, owner.models)
         owner.loading.isOverdue = false
         if exchange(&owner.loading.isStuck, with: false) {
             owner.logger.notice("device states were loaded from the store")
