@@ -23,6 +23,11 @@ import Testing
         #expect(report.isGood, "\(report.shortest ?? report)")
     }
 
+    @Test func aPairOutlivesLightLoss() {
+        let report = FlockReport(seed: 2_029_416)
+        #expect(report.isGood, "\(report.shortest ?? report)")
+    }
+
     @Test func aSeedReplays() {
         for seed in stride(from: 1, to: Depth.choose(quick: Self.groupSize, deep: Self.seedsCount), by: 20) {
             let first = FlockReport(seed: seed)

@@ -109,7 +109,7 @@ extension MembershipCore {
     mutating func remindSuspects(_ now: Moment, _ effects: inout [Effect]) {
         for index in suspects {
             guard let suspicion = rows[index].suspicion, now >= suspicion.remindAt else { continue }
-            rows[index].suspicion?.remindAt = now.advanced(byMicroseconds: limits.reminderInterval)
+            rows[index].suspicion?.remindAt = now.advanced(byMicroseconds: limits.reminder(among: presentCount))
             guard suspicion.accusers.contains(me.name) || isObserver(of: index) else { continue }
             let id = rows[index].member.id
             send(.ping(nextNumber(), target: id), to: id.address, about: id.name, &effects)

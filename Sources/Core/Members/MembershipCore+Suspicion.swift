@@ -11,7 +11,7 @@ extension MembershipCore {
         let wanted = min(limits.confirmationsMax, others, Self.confirmedShare.count - 1)
         return Suspicion(
             since: now, earliestEnd: now, accusers: accuser.map { [$0] } ?? [], confirmationsWanted: wanted,
-            remindAt: now.advanced(byMicroseconds: limits.reminderInterval))
+            remindAt: now.advanced(byMicroseconds: limits.reminder(among: presentCount)))
     }
 
     func deadline(of suspicion: Suspicion) -> Moment {

@@ -36,6 +36,8 @@ package struct MembershipLimits: Hashable, Sendable {
     package var confirmationsMax = 3
     /// The interval between pings of a suspect. It ignores local health, since these pings help the suspect.
     package var reminderInterval: Int64 = 300_000
+    /// The same in a flock of two, where no other member pings the suspect or passes its answer on.
+    package var loneReminderInterval: Int64 = 100_000
     /// A gap between ticks this long means that the process stalled, so missing acks prove nothing.
     package var standstillMin: Int64 = 450_000
 
@@ -83,4 +85,6 @@ package struct MembershipLimits: Hashable, Sendable {
     package var revisionsMax: UInt64 = 1 << 62
 
     package init() {}
+
+    func reminder(among count: Int) -> Int64 { count > 2 ? reminderInterval : loneReminderInterval }
 }
