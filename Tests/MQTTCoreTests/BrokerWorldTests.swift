@@ -24,6 +24,12 @@ import Testing
         #expect(world.problems == [])
     }
 
+    @Test func aFullLogBetweenTwoCopiesStoresOne() {
+        var world = BrokerWorld(seed: 2_308_562, weather: .cuts)
+        world.run()
+        #expect(world.problems == [])
+    }
+
     /// Without the long pause, the halves would take the session from each other about once a second.
     @Test func theHalvesOfASplitFlockSeldomTakeOver() {
         for seed in Depth.seeds(quick: 3, deep: 30) {

@@ -4,7 +4,7 @@ import Telemetry
 struct CopyWatch: Sendable {
     private struct Seen {
         let content: UInt64
-        let time: Moment
+        var time: Moment
         var subscriptions: [Int]
         var count = 1
     }
@@ -15,6 +15,11 @@ struct CopyWatch: Sendable {
     private static let apartMax: Int64 = 200_000
 
     private var recent: [Seen] = []
+
+    /// Leaves out a time in which the node did not read, as while its log was full. That can fall between two copies.
+    mutating func skip(_ microseconds: Int64) {
+        for index in recent.indices { recent[index].time = recent[index].time.advanced(byMicroseconds: microseconds) }
+    }
 
     /// - Parameters:
     ///   - content: a hash of topic and payload.

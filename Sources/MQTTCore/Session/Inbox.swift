@@ -71,6 +71,8 @@ struct Inbox: Sendable {
         return ids
     }
 
+    mutating func noteUnread(for microseconds: Int64) { copies.skip(microseconds) }
+
     mutating func notePing() { pinged = acknowledged }
 
     mutating func notePingAnswer() { confirm(pinged) }

@@ -163,6 +163,7 @@ package struct MQTTSession: Sendable {
             phase = .closing(deadline: now.advanced(byMicroseconds: MQTTLimits.leaveTimeout))
         }
         if let open = link, open.isOpen, !open.isReading, pause == nil, !inbox.isFull {
+            inbox.noteUnread(for: now.microseconds(since: open.heardAt))
             link?.isReading = true
             link?.heardAt = now
             effects.append(.read(link: open.number))
