@@ -18,18 +18,19 @@ package final class MergeWatch: Sendable {
     func note(_ heard: [(source: UInt64, series: Int)], of all: [Series], differingIn label: String? = nil)
         -> [Rejection]
     {
-        let mixed = sources.withLock { sources in
-            heard.indices.filter { index in
+        var mixed: Set<Int> = []
+        sources.withLock { sources in
+            for index in heard.indices {
                 if index + Prefetch.lead < heard.count {
                     sources.prefetch(all[heard[index + Prefetch.lead].series].key)
                 }
                 let (source, key) = (heard[index].source, all[heard[index].series].key)
-                guard sources[key] != source else { return false }
+                guard sources[key] != source else { continue }
                 if sources.count >= Self.seriesMax { sources = KeyTable() }
-                return sources.updateValue(source, forKey: key) != nil
+                if sources.updateValue(source, forKey: key) != nil { mixed.insert(heard[index].series) }
             }
         }
-        return Set(mixed.map { heard[$0].series }).sorted().map { Self.warning(of: all[$0], differingIn: label) }
+        return mixed.sorted().map { Self.warning(of: all[$0], differingIn: label) }
     }
 
     private static func warning(of series: Series, differingIn label: String?) -> Rejection {

@@ -91,10 +91,10 @@ package struct ImportedSpans: Hashable, Sendable {
         }
     }
 
+    /// The devices are in no order. Each commit of an import encodes them again, and sorting took most of that time.
     package var bytes: [UInt8] {
         var writer = ByteWriter()
-        for device in parts.keys.sorted() {
-            guard let own = parts[device] else { continue }
+        for (device, own) in parts {
             for part in own {
                 writer.write(string: device.text)
                 writer.write(part.span.lowerBound.microseconds)
