@@ -35,6 +35,14 @@ private struct Bench {
         receive(Wire.publish(message, version))
     }
 
+    /// Receives each text, and lets the log take it.
+    mutating func take(_ texts: [String]) {
+        for text in texts {
+            receive(text, id: nil)
+            handle(.ingested(.done))
+        }
+    }
+
     mutating func wait(seconds: Int, isReader: Bool = true) {
         for _ in 0..<seconds * 10 {
             now = now.advanced(byMicroseconds: 100_000)
@@ -144,6 +152,54 @@ struct SessionTests {
             bench.handle(.ingested(.done))
         }
         #expect(bench.payloads.count == 3 && bench.acknowledged.count == 6)
+    }
+
+    private func benchWithOverlap() -> Bench {
+        var bench = Bench(["a/+", "+/b"])
+        bench.connect()
+        return bench
+    }
+
+    @Test func aBacklogOfEqualValuesIsWholeIfTheBrokerSendsNoCopies() {
+        var bench = benchWithOverlap()
+        bench.take(["0"])
+        bench.wait(seconds: 10)
+        let backlog = Array(repeating: "1", count: 40) + ["2", "2", "3", "3", "3"]
+        bench.take(backlog)
+        #expect(bench.payloads == ["0"] + backlog)
+    }
+
+    @Test(arguments: [([], ["1", "1"]), (["0"], ["0", "1", "1"]), (["0", "0"], ["0", "1"])])
+    func anEqualMessageAfterAFullLogIsACopyOnlyIfTheBrokerHasSentSome(before: [String], read: [String]) {
+        var bench = benchWithOverlap()
+        bench.take(before)
+        bench.wait(seconds: 1)
+        let other = MQTTMessage("c/d", [])
+        bench.receive(Wire.publish(other, bench.version))
+        bench.handle(.ingested(.later(seconds: 5, reason: "full")))
+        bench.receive("1", id: nil)
+        bench.wait(seconds: 6)
+        for _ in 0..<2 { bench.handle(.ingested(.done)) }
+        bench.take(["1"])
+        #expect(bench.payloads.filter { !$0.isEmpty } == read)
+    }
+
+    @Test func copiesCountOnceAgainSoonAfterOneWasLost() {
+        var bench = benchWithOverlap()
+        bench.take(["0"])
+        bench.wait(seconds: 1)
+        let values = (1...20).map(String.init)
+        bench.take(values.flatMap { [$0, $0] })
+        #expect(bench.payloads == ["0"] + values.prefix(8).flatMap { [$0, $0] } + values.dropFirst(8))
+    }
+
+    @Test func aRefusedFilterBringsNoCopies() {
+        var bench = benchWithOverlap()
+        for (request, code) in zip(bench.requests, [1, 0x87] as [UInt8]) {
+            bench.receive(Wire.suback(request.id, code, bench.version))
+        }
+        bench.take(["1", "1"])
+        #expect(bench.payloads == ["1", "1"])
     }
 
     @Test(arguments: [[], Wire.connack(.v3, code: 1), Wire.connack(.v5, code: 0x84)])

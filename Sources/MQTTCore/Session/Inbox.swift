@@ -41,13 +41,17 @@ struct Inbox: Sendable {
         var hash = FNV1a()
         hash.combine(message.topic.utf8)
         hash.combine(message.payload)
-        var isRepeated = copies.isCopy(hash.value, for: message.subscriptions, at: now, filters: filters)
+        var isRepeated = false
         if let id = message.id {
             let delivery = Delivery(id: id, content: hash.value)
             // A broker repeats messages before it sends new ones (MQTT-4.4.0-1), so the first new one ends the search.
             if expected.remove(delivery) != nil { isRepeated = true } else if !expected.isEmpty { expected = [] }
             unconfirmed.append(delivery)
             if unconfirmed.count > MQTTLimits.rememberedMax, acknowledged > 0 { confirm(1) }
+        }
+        let isLive = !isRepeated && !message.isRetained
+        if copies.isCopy(hash.value, for: message.subscriptions, isLive: isLive, at: now, filters: filters) {
+            isRepeated = true
         }
         if isRepeated { repeatedCount += 1 } else { bytes += message.topic.utf8.count + message.payload.count }
         entries.append(Entry(message: isRepeated ? nil : message, id: message.id))
@@ -87,6 +91,7 @@ struct Inbox: Sendable {
     mutating func noteClosing() {
         for index in entries.indices { entries[index].id = nil }
         expected.formUnion(unconfirmed)
+        copies.noteClosing()
         (unconfirmed, acknowledged, pinged) = ([], 0, 0)
     }
 

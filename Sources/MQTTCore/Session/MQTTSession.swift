@@ -111,10 +111,7 @@ package struct MQTTSession: Sendable {
         switch packet {
         case .publish(let message):
             guard phase == .connected || message.id == nil else { return }
-            inbox.add(message, at: now) { [subscriptions] in
-                let levels = TopicFilter.levels(of: message.topic)
-                return subscriptions.wanted.count { $0.filter.covers(levels) }
-            }
+            inbox.add(message, at: now) { [subscriptions] in subscriptions.count(matching: message.topic) }
         case .suback(let id, let code): subscriptions.answer(id, code: code, at: now)
         case .unsuback(let id): subscriptions.answer(id, code: 0, at: now)
         case .puback(let id, let code): outbox.answer(id, code: code, at: now)

@@ -39,6 +39,12 @@ package struct Subscriptions: Sendable {
         return Array((refusals.keys.sorted() + others.prefix(count)).prefix(count))
     }
 
+    /// A refused filter brings no messages, and does not count.
+    func count(matching topic: String) -> Int {
+        let levels = TopicFilter.levels(of: topic)
+        return wanted.count { $0.filter.covers(levels) && refusals[$0.text] == nil }
+    }
+
     /// Whether the broker's session has no filter left.
     package var isEmpty: Bool { held.isEmpty }
     var isSettled: Bool { open.isEmpty }
