@@ -21,6 +21,12 @@ import Testing
         #expect(world.findings + world.falseEnds == [])
     }
 
+    /// A sender begins in a store outage, in the midst of a learned alarm that goes on to break a limit.
+    @Test func anAlarmBeginsWithTheVerdictsThatItsSenderMissed() {
+        let world = PlantWorld(seed: 2_312_374)
+        #expect(world.findings + world.falseEnds == [])
+    }
+
     /// A sender without the store gives a return a row of its own, whose worst value later lies within the limits.
     @Test(arguments: [2_270_690, 2_280_344, 2_290_156] as [UInt64]) func aLaterPeakDoesNotPartAnAlarm(seed: UInt64) {
         let world = PlantWorld(seed: seed)

@@ -130,8 +130,10 @@ extension AlertEntry {
         // Until the episode is reported, prefer the store's id, which has the true start.
         let isEarlier = mayRename && fate == .held && new.start < old.episode.start
         // A fault in unscored readings has no end in the store, and becomes part of the alarm that follows it.
+        // A sender that began in a store outage has also missed the first verdicts of an alarm that now breaks a limit.
+        let isBreach = new.limitSince != nil || (new.kind == .anomaly && new.isWatchedFault)
         let isMissed =
-            mayRename && fate.written != nil && new.limitSince != nil && old.through <= step.time
+            mayRename && fate.written != nil && isBreach && old.through <= step.time
             && mayBegin(with: new, limits)
         // An owner that has restarted repeats its last reading without the finding.
         let saysLess =
