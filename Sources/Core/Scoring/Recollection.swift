@@ -8,6 +8,7 @@ package struct Recollection: Sendable {
     /// For each metric, the time of the newest reading that an owner before this one has collected.
     private var waiting: [Metric: Instant] = [:]
     private var done: Set<Metric> = []
+    private var lastAsked: Metric?
 
     package init() {}
 
@@ -21,10 +22,12 @@ package struct Recollection: Sendable {
         }
     }
 
-    /// What to ask the store for, and to pass to `take`.
-    package var query: SampleQuery? {
+    /// What to ask the store for, and to pass to `take`. The metrics take turns, so one whose query fails holds back no other.
+    package mutating func nextQuery(_ models: ModelRegistry) -> SampleQuery? {
+        waiting = waiting.filter { models.model(for: $0.key) == nil }
+        lastAsked = lastAsked.flatMap { last in waiting.keys.filter { last < $0 }.min() } ?? waiting.keys.min()
         let count = DetectorTrainer.readingsCount
-        return waiting.keys.min().map { SampleQuery(metric: $0, series: count, readings: count, seed: 1) }
+        return lastAsked.map { SampleQuery(metric: $0, series: count, readings: count, seed: 1) }
     }
 
     /// - Parameter state: The state of a series that this node owns. The others count for their own owners.

@@ -87,16 +87,13 @@ package struct StateLoading {
 
     /// Refills the training set of one metric once the states are there. A live reading may wait for another's training.
     package static func recollect(on owner: isolated Scoring) async {
-        guard let query = owner.loading.recollection.query, owner.store.isReachable,
-            !owner.loading.progress.isMoving(owner.clock.moment),
+        guard owner.store.isReachable, !owner.loading.progress.isMoving(owner.clock.moment),
+            let query = owner.loading.recollection.nextQuery(owner.models),
             let sampled = try? await owner.store.sample(query)
         else { return }
-        var models = owner.models
-        var recollection = owner.loading.recollection
-        recollection.take(sampled, for: query, into: &models) {
+        owner.loading.recollection.take(sampled, for: query, into: &owner.models) {
             owner.slots[Int(Slot(of: $0.device).number)].series?[$0]
         }
-        (owner.models, owner.loading.recollection) = (models, recollection)
         owner.trainingWakes.yield()
     }
 
