@@ -154,15 +154,7 @@ package final class SQLiteStore: ReadingStore, ModelStore, AlertStore, FaultStor
     }
 
     package func saved(in slots: [Slot]) async throws(StoreError) -> SavedRows {
-        try await scanning("reading latest rows") { tables in
-            let select = try tables.connection.prepare(SQLiteLatest.ofSlots)
-            try select.bind("[" + slots.map { String($0.number) }.joined(separator: ",") + "]", 1)
-            var saved = SavedRows()
-            while try select.step() { LatestTable.add(select, to: &saved) }
-            saved.later = try tables.readings(after: saved.rows)
-            saved.silentSince = try tables.silences(after: saved.followed.map { saved.rows[$0] })
-            return saved
-        }
+        try await scanning("reading latest rows") { tables in try tables.saved(in: slots) }
     }
 
     package func tombstones(in slots: [Slot], limit: Int) async throws(StoreError) -> [Tombstone] {

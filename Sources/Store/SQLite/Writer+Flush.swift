@@ -103,7 +103,7 @@ enum SQLiteLatest {
 
     /// Takes a JSON list of slots. It visits their devices in the order of the file, which halves the time for many slots.
     static let ofSlots = """
-        SELECT \(LatestTable.columns)
+        SELECT \(LatestTable.columns), series.id
         FROM devices
         CROSS JOIN series ON series.device = devices.id
         LEFT JOIN latest ON latest.series = series.id

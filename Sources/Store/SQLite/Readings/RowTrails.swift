@@ -15,7 +15,9 @@ extension SQLiteStore: SparingStore, HoldingStore {
         if !waits { await sweep(for: 0) }
     }
 
-    package func newest(in slots: [Slot]) async throws(StoreError) -> SavedRows { try await saved(in: slots) }
+    package func newest(in slots: [Slot]) async throws(StoreError) -> SavedRows {
+        try await scanning("reading latest rows") { tables in try tables.rowsWithTrails(in: slots).saved }
+    }
 
     package func note(holdingThrough end: LogPosition?, of log: LogID) {
         holdSign.show(end.map { HoldSign.Held(log: log, end: $0) })
@@ -28,13 +30,30 @@ extension ReadingTables {
     /// Only `/latest` asks for more rows at once than so many small owners have. Large owners leave short trails.
     private static let ownersMax = 4
 
-    /// See `SavedRows.later`. A flush may come a little after a trail is full, so this reads two.
-    func readings(after rows: [LatestRow]) throws(StoreError) -> [Series: [HistoryPoint]] {
-        guard rows.count <= Self.ownersMax * SQLiteLimits.sparedSeriesMax else { return [:] }
-        var asked: [(id: Int64, row: LatestRow)] = []
-        for row in rows where RowTrail.mayFollow(row.age, row.verdict) && row.time.microseconds < .max {
-            asked.append((try SeriesLookUp.id(of: row.series, connection), row))
+    /// All that a replay needs.
+    func saved(in slots: [Slot]) throws(StoreError) -> SavedRows {
+        var (saved, ids) = try rowsWithTrails(in: slots)
+        saved.silentSince = try silences(after: saved.followed.map { (ids[$0], saved.rows[$0]) })
+        return saved
+    }
+
+    /// - Returns: The rows with their `later` readings, and the id of each row's series.
+    fileprivate func rowsWithTrails(in slots: [Slot]) throws(StoreError) -> (saved: SavedRows, ids: [Int64]) {
+        let select = try connection.prepare(SQLiteLatest.ofSlots)
+        try select.bind("[" + slots.map { String($0.number) }.joined(separator: ",") + "]", 1)
+        var (saved, ids) = (SavedRows(), [Int64]())
+        while try select.step() {
+            LatestTable.add(select, to: &saved)
+            if ids.count < saved.rows.count { ids.append(select.int64(12)) }
         }
+        saved.later = try readings(after: Array(zip(ids, saved.rows)))
+        return (saved, ids)
+    }
+
+    /// See `SavedRows.later`. A flush may come a little after a trail is full, so this reads two.
+    private func readings(after rows: [(id: Int64, row: LatestRow)]) throws(StoreError) -> [Series: [HistoryPoint]] {
+        guard rows.count <= Self.ownersMax * SQLiteLimits.sparedSeriesMax else { return [:] }
+        let asked = rows.filter { RowTrail.mayFollow($0.row.age, $0.row.verdict) && $0.row.time.microseconds < .max }
         var later: [Series: [HistoryPoint]] = [:]
         // In the order of the series, a part that many of them share is unpacked once.
         for (id, row) in asked.sorted(by: { $0.id < $1.id }) {
@@ -49,15 +68,15 @@ extension ReadingTables {
     }
 
     /// See `SavedRows.silentSince`.
-    func silences(after rows: [LatestRow]) throws(StoreError) -> [Series: Instant] {
+    private func silences(after rows: [(id: Int64, row: LatestRow)]) throws(StoreError) -> [Series: Instant] {
         let select = try connection.prepare(
             """
             SELECT start FROM silences WHERE series = ? AND start >= ? AND coalesce(ended, start) = start
             ORDER BY start LIMIT 1
             """)
         var starts: [Series: Instant] = [:]
-        for row in rows {
-            try select.bind(try SeriesLookUp.id(of: row.series, connection), 1)
+        for (id, row) in rows {
+            try select.bind(id, 1)
             try select.bind(row.time.microseconds, 2)
             while try select.step() { starts[row.series] = select.time(0) }
             select.reset()
