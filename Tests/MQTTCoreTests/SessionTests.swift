@@ -3,77 +3,7 @@ import Simulation
 import Telemetry
 import Testing
 
-/// Drives one session by hand, and keeps its effects.
-private struct Bench {
-    var session = MQTTSession(login: MQTTLogin(clientID: "c"), seed: 1)
-    var now = Moment(microseconds: 0)
-    var link = 0
-    var version = MQTTVersion.v5
-    var sent: [ClientPacket] = []
-    var batches: [[MQTTMessage]] = []
-    var reads = 0
-
-    init(_ filters: [String] = []) { handle(.want(filters.map { Subscription($0) })) }
-
-    mutating func handle(_ event: SessionEvent) {
-        for effect in session.handle(event, at: now) {
-            switch effect {
-            case .connect(let number): link = number
-            case .send(_, let packets, let used): (sent, version) = (sent + packets, used)
-            case .ingest(let batch): batches.append(batch)
-            case .read: reads += 1
-            default: break
-            }
-        }
-    }
-
-    mutating func receive(_ bytes: [UInt8]) { handle(.received(link: link, bytes)) }
-
-    mutating func receive(_ text: String, id: UInt16?, for subscriptions: [Int] = []) {
-        var message = MQTTMessage("a/b", Array(text.utf8), id: id)
-        message.subscriptions = subscriptions
-        receive(Wire.publish(message, version))
-    }
-
-    /// Receives each text, and lets the log take it.
-    mutating func take(_ texts: [String]) {
-        for text in texts {
-            receive(text, id: nil)
-            handle(.ingested(.done))
-        }
-    }
-
-    mutating func wait(seconds: Int, isReader: Bool = true) {
-        for _ in 0..<seconds * 10 {
-            now = now.advanced(byMicroseconds: 100_000)
-            handle(.tick(isReader: isReader))
-        }
-    }
-
-    /// - Returns: the seconds until the session connected.
-    @discardableResult
-    mutating func open() -> Int {
-        let (old, start) = (link, now)
-        while link == old { wait(seconds: 1) }
-        sent = []
-        handle(.opened(link: link))
-        return Int((now.microseconds - start.microseconds) / 1_000_000)
-    }
-
-    @discardableResult
-    mutating func connect(hasSession: Bool = true) -> Int {
-        defer { receive(Wire.connack(version, hasSession: hasSession)) }
-        return open()
-    }
-
-    mutating func cut() { handle(.closed(link: link, trouble: nil)) }
-
-    var acknowledged: [UInt16] { sent.compactMap { if case .puback(let id) = $0 { id } else { nil } } }
-    var payloads: [String] { batches.joined().map { String(decoding: $0.payload, as: UTF8.self) } }
-    var requests: [(id: UInt16, filter: String)] {
-        sent.compactMap { if case .subscribe(let id, let one, _) = $0 { (id, one.text) } else { nil } }
-    }
-}
+private typealias Bench = SessionBench
 
 struct SessionTests {
     private static let will = Publication("s/a", Array("off".utf8))
@@ -152,54 +82,6 @@ struct SessionTests {
             bench.handle(.ingested(.done))
         }
         #expect(bench.payloads.count == 3 && bench.acknowledged.count == 6)
-    }
-
-    private func benchWithOverlap() -> Bench {
-        var bench = Bench(["a/+", "+/b"])
-        bench.connect()
-        return bench
-    }
-
-    @Test func aBacklogOfEqualValuesIsWholeIfTheBrokerSendsNoCopies() {
-        var bench = benchWithOverlap()
-        bench.take(["0"])
-        bench.wait(seconds: 10)
-        let backlog = Array(repeating: "1", count: 40) + ["2", "2", "3", "3", "3"]
-        bench.take(backlog)
-        #expect(bench.payloads == ["0"] + backlog)
-    }
-
-    @Test(arguments: [([], ["1", "1"]), (["0"], ["0", "1", "1"]), (["0", "0"], ["0", "1"])])
-    func anEqualMessageAfterAFullLogIsACopyOnlyIfTheBrokerHasSentSome(before: [String], read: [String]) {
-        var bench = benchWithOverlap()
-        bench.take(before)
-        bench.wait(seconds: 1)
-        let other = MQTTMessage("c/d", [])
-        bench.receive(Wire.publish(other, bench.version))
-        bench.handle(.ingested(.later(seconds: 5, reason: "full")))
-        bench.receive("1", id: nil)
-        bench.wait(seconds: 6)
-        for _ in 0..<2 { bench.handle(.ingested(.done)) }
-        bench.take(["1"])
-        #expect(bench.payloads.filter { !$0.isEmpty } == read)
-    }
-
-    @Test func copiesCountOnceAgainSoonAfterOneWasLost() {
-        var bench = benchWithOverlap()
-        bench.take(["0"])
-        bench.wait(seconds: 1)
-        let values = (1...20).map(String.init)
-        bench.take(values.flatMap { [$0, $0] })
-        #expect(bench.payloads == ["0"] + values.prefix(8).flatMap { [$0, $0] } + values.dropFirst(8))
-    }
-
-    @Test func aRefusedFilterBringsNoCopies() {
-        var bench = benchWithOverlap()
-        for (request, code) in zip(bench.requests, [1, 0x87] as [UInt8]) {
-            bench.receive(Wire.suback(request.id, code, bench.version))
-        }
-        bench.take(["1", "1"])
-        #expect(bench.payloads == ["1", "1"])
     }
 
     @Test(arguments: [[], Wire.connack(.v3, code: 1), Wire.connack(.v5, code: 0x84)])

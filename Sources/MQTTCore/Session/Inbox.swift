@@ -29,8 +29,8 @@ struct Inbox: Sendable {
     private var pinged = 0
     /// Messages of earlier connections that the broker may send again.
     private var expected: Set<Delivery> = []
-    /// It outlasts a connection, which can break between two copies.
-    private var copies = CopyWatch()
+    /// These outlast a connection, which can break between two copies.
+    private var (copies, bursts) = (CopyWatch(), BurstWatch())
     private(set) var repeatedCount = 0
 
     var isEmpty: Bool { entries.isEmpty }
@@ -40,6 +40,7 @@ struct Inbox: Sendable {
     mutating func add(_ message: MQTTMessage, at now: Moment, filters: () -> Int) {
         var hash = FNV1a()
         hash.combine(message.topic.utf8)
+        let topic = hash.value
         hash.combine(message.payload)
         var isRepeated = false
         if let id = message.id {
@@ -50,11 +51,15 @@ struct Inbox: Sendable {
             if unconfirmed.count > MQTTLimits.rememberedMax, acknowledged > 0 { confirm(1) }
         }
         let isLive = !isRepeated && !message.isRetained
-        if copies.isCopy(hash.value, for: message.subscriptions, isLive: isLive, at: now, filters: filters) {
-            isRepeated = true
-        }
-        if isRepeated { repeatedCount += 1 } else { bytes += message.topic.utf8.count + message.payload.count }
-        entries.append(Entry(message: isRepeated ? nil : message, id: message.id))
+        var times =
+            message.subscriptions.isEmpty
+            ? bursts.take(topic: topic, content: hash.value, isLive: isLive, at: now, filters: filters)
+            : copies.isCopy(hash.value, for: message.subscriptions) ? 0 : 1
+        if isRepeated { times = 0 }
+        if times == 0 { repeatedCount += 1 }
+        bytes += times * (message.topic.utf8.count + message.payload.count)
+        entries += repeatElement(Entry(message: message, id: nil), count: max(0, times - 1))
+        entries.append(Entry(message: times == 0 ? nil : message, id: message.id))
     }
 
     /// Starts a batch of all waiting messages.
@@ -75,7 +80,7 @@ struct Inbox: Sendable {
         return ids
     }
 
-    mutating func noteUnread(for microseconds: Int64) { copies.skip(microseconds) }
+    mutating func noteUnread(for microseconds: Int64) { bursts.skip(microseconds) }
 
     mutating func notePing() { pinged = acknowledged }
 
@@ -91,12 +96,12 @@ struct Inbox: Sendable {
     mutating func noteClosing() {
         for index in entries.indices { entries[index].id = nil }
         expected.formUnion(unconfirmed)
-        copies.noteClosing()
+        bursts.noteClosing()
         (unconfirmed, acknowledged, pinged) = ([], 0, 0)
     }
 
     /// Call this when packet ids no longer identify earlier messages.
-    mutating func forgetExpected() { (expected, copies) = ([], CopyWatch()) }
+    mutating func forgetExpected() { (expected, copies, bursts) = ([], CopyWatch(), BurstWatch()) }
 
     /// Leaves all unacknowledged messages to the broker, after the connection has closed.
     mutating func drop() { self = Inbox(repeatedCount: repeatedCount) }
