@@ -60,7 +60,17 @@ package struct PlantState: Sendable {
         mutes(at: .distantPast) + pastMutes.filter { !$0.isInForce(at: time) }.flatMap(withHeirs)
     }
 
-    mutating func keepMutes(endedBy change: PlantChange) {
+    /// Keeps what the facts alone do not tell.
+    mutating func note(_ change: PlantChange) {
+        keepMutes(endedBy: change)
+        let movesLimits = change.edits.contains { edit in
+            [AlarmLimit.kind, FittingRecord.kind, PlaceCalendar.kind].contains(edit.key.kind)
+                || [.place, .kind].contains(NameEntry(edit.key, edit.new)?.field)
+        }
+        if movesLimits { limitIndex.changedAt = change.at }
+    }
+
+    private mutating func keepMutes(endedBy change: PlantChange) {
         let ended = change.edits.filter { $0.key.kind == Mute.kind }.compactMap { Mute($0.key, $0.old) }.map {
             Mute(scope: $0.scope, since: $0.since, until: min($0.until ?? change.at, change.at), reason: $0.reason)
         }

@@ -82,15 +82,38 @@ package enum StateReplay {
             let states = rows.map { (name: $0.series, state: SeriesState($0)) }
             // Only the state from before a device's silence can end it in the store.
             let last = rows.compactMap { saved.silentSince[$0.series] }.min() ?? .distantFuture
-            let readings = zip(rows, states).filter { mayStart(from: $1.state) }.flatMap { row, _ in
+            var (readings, unwatchedThrough) = ([Reading](), Instant.distantPast)
+            for (row, named) in zip(rows, states) where mayStart(from: named.state) {
                 let limits = models.limits.limits(of: row.series)
-                return RowTrail.of(row, among: saved.later[row.series] ?? [], at: wall)
-                    .prefix { $0.time <= last && !limits.areBroken(by: $0.value) }
+                let trail = RowTrail.of(row, among: saved.later[row.series] ?? [], at: wall).prefix { $0.time <= last }
+                let past = lastExcursionEnd(in: trail, after: row, limits, before: models.limits.changedAt, at: wall)
+                unwatchedThrough = max(unwatchedThrough, past)
+                readings += trail.prefix { $0.time <= past || !limits.areBroken(by: $0.value) }
                     .map { Reading(series: row.series, time: $0.time, value: $0.value) }
-            }.sorted { ($0.time, $0.series) < ($1.time, $1.series) }
-            for row in replay(readings, on: states, models) { replayed[row.series] = row }
+            }
+            readings.sort { ($0.time, $0.series) < ($1.time, $1.series) }
+            for row in replay(readings, on: states, models, unwatchedThrough: unwatchedThrough) {
+                replayed[row.series] = row
+            }
         }
         return saved.rows.map { replayed[$0.series] ?? $0 }
+    }
+
+    /// Finds the last return from beyond the present limits that came before these were set. An owner that dies right after
+    /// the change has not saved such readings, because they broke no limit then.
+    /// - Returns: The time of the first reading within the limits, or the distant past.
+    private static func lastExcursionEnd(
+        in trail: ArraySlice<HistoryPoint>, after row: LatestRow, _ limits: [AlarmLimit], before change: Instant,
+        at wall: Instant
+    ) -> Instant {
+        guard !limits.isEmpty, change <= wall else { return .distantPast }
+        let earlier = trail.prefix { RowTrail.receipt(of: $0.time, after: row.age) < change }
+        var (end, wasBeyond) = (Instant.distantPast, limits.areBroken(by: row.value))
+        for point in earlier {
+            let isBeyond = limits.areBroken(by: point.value)
+            if exchange(&wasBeyond, with: isBeyond), !isBeyond { end = point.time }
+        }
+        return end
     }
 
     /// The saved states with the newest values of their trails, which is all that `/latest` needs.
@@ -112,7 +135,8 @@ package enum StateReplay {
 
     /// Stops before an anomaly that the owner did not find, as after a change of the model.
     private static func replay(
-        _ readings: [Reading], on states: [(name: Series, state: SeriesState)], _ known: ModelRegistry
+        _ readings: [Reading], on states: [(name: Series, state: SeriesState)], _ known: ModelRegistry,
+        unwatchedThrough: Instant
     ) -> [LatestRow] {
         guard let first = readings.first, let age = states.first(where: { $0.name == first.series })?.state.age else {
             return []
@@ -121,18 +145,24 @@ package enum StateReplay {
         for (name, state) in states { open.series[name] = state }
         open.indexPanels()
         slot.state = .open(open)
-        var call = ScoreCall(origin: LogID(high: 0, low: 0), writer: WriterID(0), number: CallNumber(0))
-        for reading in readings {
-            call.append(
-                slot: slot.slot, series: call.add(series: [reading.series]), time: reading.time, value: reading.value,
-                receivedAt: RowTrail.receipt(of: reading.time, after: age), position: .start)
-        }
         var results: [ScoreResult] = []
-        _ = slot.scoreIfOpen(call, call.parts[0], now: Moment(microseconds: 0), models: &models) {
-            results.append($0.result)
+        let turn = readings.partitionPoint { $0.time <= unwatchedThrough }
+        for part in [0..<turn, turn..<readings.count] where !part.isEmpty {
+            if turn > 0 { models.limits = part.lowerBound == turn ? known.limits : LimitIndex() }
+            var call = ScoreCall(
+                origin: LogID(high: 0, low: 0), writer: WriterID(0), number: CallNumber(UInt64(part.lowerBound)))
+            for reading in readings[part] {
+                call.append(
+                    slot: slot.slot, series: call.add(series: [reading.series]), time: reading.time,
+                    value: reading.value, receivedAt: RowTrail.receipt(of: reading.time, after: age), position: .start)
+            }
+            _ = slot.scoreIfOpen(call, call.parts[0], now: Moment(microseconds: 0), models: &models) {
+                results.append($0.result)
+            }
         }
         if let odd = results.firstIndex(of: .anomaly) {
-            return replay(readings.filter { $0.time < readings[odd].time }, on: states, known)
+            let earlier = readings.filter { $0.time < readings[odd].time }
+            return replay(earlier, on: states, known, unwatchedThrough: unwatchedThrough)
         }
         return slot.takeChanged(atMost: states.count).map {
             var row = $0

@@ -39,7 +39,7 @@ package struct PlantCopy: Sendable {
             recent.insert(change, at: earlier.map { $0 + 1 } ?? 0)
             editsCount += change.edits.count
             news.changes.append(change)
-            plant.keepMutes(endedBy: change)
+            plant.note(change)
         }
         while recent.count > Self.changesMax || editsCount > Self.editsMax {
             editsCount -= recent.removeFirst().edits.count

@@ -242,6 +242,23 @@ struct StateReplayTests {
         #expect(next.send(20) == owner.send(20))
     }
 
+    /// The owner dies before it has saved under a new limit. The last of the trail's readings is within that limit.
+    @Test(arguments: [(1, true), (-100, false), (100, false)] as [(Int64, Bool)])
+    func aLimitJudgesNoExcursionThatEndedBeforeIt(secondsAfter: Int64, isPassedOver: Bool) {
+        var owner = Owner()
+        for _ in 0..<RowTrail.readingsMax where owner.saves.isEmpty { owner.send(1) }
+        owner.send(8)
+        let values = owner.saved.later[Self.all[0]]?.map(\.value) ?? []
+        let (last, peak) = (values.last ?? 0, values.max() ?? 0)
+        #expect(last < peak)
+        var limits = LimitIndex([AlarmLimit(id: "l", metric: Self.all[0].metric, low: nil, high: (last + peak) / 2)])
+        limits.changedAt = owner.wall.advanced(byMicroseconds: secondsAfter * 1_000_000)
+        owner.bench.models.limits = limits
+        let now = owner.wall.advanced(byMicroseconds: 2_000_000)
+        let row = StateReplay.rows(of: owner.saved, owner.bench.models, at: now)[0]
+        #expect((row.time == owner.wall) == isPassedOver)
+    }
+
     @Test func latestShowsTheNewestValueWithoutAnOwner() {
         var owner = Owner()
         owner.send(7)
