@@ -129,7 +129,7 @@ package struct StateLoading {
                 owner.perform(effect)
             }
         }
-        StateSaving.markChanged(loaded.unsaved, on: owner)
+        StateSaving.note(replayed: loaded.unsaved, on: owner)
         owner.loading.recollection.note(loaded.rows, owner.models)
         owner.loading.isOverdue = false
         if exchange(&owner.loading.isStuck, with: false) {

@@ -14,6 +14,8 @@ package struct StateSaving {
     /// The series of the whole flock, as far as this owner's share tells.
     private var seriesCount = 0
     private var nextSlot = 0
+    /// When the devices of replayed states have reported, until the store knows.
+    private var replayed: [DeviceID: Instant] = [:]
 
     /// A periodic flush that has this many rows skips the further series whose saving can wait.
     private static let rowsUsual = 2_000
@@ -48,10 +50,27 @@ package struct StateSaving {
         owner.saving.seriesCount = count * Slot.count / max(sampledSlotsMin, statuses.count(where: \.isOpen))
         owner.silences.makeRoom(forSeries: count)
         let isSpared = count <= (owner.store as? any SparingStore)?.sparedSeriesMax ?? 0
+        guard await tellReplayed(on: owner) else { return nil }
         let hasNewRules = exchange(&owner.saving.hasNewRules, with: false)
         let flushed = await flush(isSpared && hasNewRules ? .exactly : need, isSpared: isSpared, on: owner)
         if flushed == nil, hasNewRules { owner.saving.hasNewRules = true }
         return flushed
+    }
+
+    /// Has the next flush save the states that a replay has given.
+    static func note(replayed rows: [LatestRow], on owner: isolated Scoring) {
+        markChanged(rows, on: owner)
+        guard owner.store is any HoldingStore else { return }
+        owner.saving.replayed.merge(rows.lazy.map { ($0.series.device, $0.lastHeard) }, uniquingKeysWith: max)
+    }
+
+    /// - Returns: false if the store is unavailable.
+    private static func tellReplayed(on owner: isolated Scoring) async -> Bool {
+        guard !owner.saving.replayed.isEmpty, let store = owner.store as? any HoldingStore else { return true }
+        let times = exchange(&owner.saving.replayed, with: [:])
+        if (try? await store.hear(earlier: times)) != nil { return true }
+        owner.saving.replayed.merge(times, uniquingKeysWith: max)
+        return false
     }
 
     /// Stores buffered shadow scores. They only serve to compare models, and a crash loses the buffer.
@@ -121,7 +140,7 @@ package struct StateSaving {
         return unknown != nil
     }
 
-    static func markChanged(_ rows: [LatestRow], on owner: isolated Scoring) {
+    private static func markChanged(_ rows: [LatestRow], on owner: isolated Scoring) {
         for (slot, rows) in Dictionary(grouping: rows, by: { Slot(of: $0.series.device) }) {
             owner.slots[Int(slot.number)].markChanged(rows)
         }

@@ -32,6 +32,9 @@ package protocol HoldingStore: Sendable {
 
     /// Whether another process waits for those readings.
     var isAwaited: Bool { get }
+
+    /// Notes when devices have reported. A node that crashed had held those times back too.
+    func hear(earlier times: [DeviceID: Instant]) async throws(StoreError)
 }
 
 /// The readings that may follow a saved row, in place of a newer one.

@@ -27,6 +27,22 @@ extension Writer {
         heard = [:]
     }
 
+    /// An old report neither shows a hidden device nor undoes a retirement.
+    func hear(earlier times: [DeviceID: Instant]) throws(StoreError) {
+        let (now, all) = (clock(), Array(times))
+        let sql = """
+            UPDATE devices SET last_heard = $1
+            WHERE name = $2 AND last_heard < $1 AND NOT \(RetiredDevices.isRetired(.sqlite))
+            """
+        for start in stride(from: 0, to: all.count, by: SQLLimits.flushRowsPerTransaction) {
+            try transaction("noting when \(all.count) devices have reported", for: .bulk) { _, connection in
+                for (device, time) in all[start...].prefix(SQLLimits.flushRowsPerTransaction) {
+                    try connection.run(sql, [.int64(min(time, now).microseconds), .text(device.text)])
+                }
+            }
+        }
+    }
+
     func writeHeard(_ connection: SQLiteConnection) throws(StoreError) {
         for (device, time) in heard { try SQLiteLatest.hear(device, at: time, connection) }
     }

@@ -39,6 +39,31 @@ extension Serial {
             await plant.receiver.close()
         }
 
+        @Test func aCrashDoesNotAgeTheirDevice() async throws {
+            let plant = try await Plant(isLive: true)
+            _ = try hold(in: plant)
+            try plant.restart(killing: true)
+            let database = try Database(plant.node.place.database)
+            let lag = """
+                SELECT latest.last_heard - devices.last_heard FROM devices JOIN series ON series.device = devices.id
+                JOIN latest ON latest.series = series.id WHERE devices.name = 'room' AND latest.value > 105
+                """
+            try plant.wait("the replayed state") { try database.int("SELECT count(*) FROM (\(lag))") == 1 }
+            #expect(try database.int(lag) <= 0)
+            await plant.receiver.close()
+        }
+
+        @Test func aNewLimitRaisesNoAlarmForThemAfterACrash() async throws {
+            let plant = try await Plant(isLive: true)
+            _ = try hold(in: plant)
+            try #require(
+                try plant.ask("POST", "/data", #"{"device_id":"room","metrics":[{"type":"t","value":99}]}"#) == 202)
+            try #require(try plant.ask("PUT", "/limits/new", #"{"type":"t","high":100,"for":"0s"}"#) < 300)
+            try plant.restart(killing: true)
+            #expect(try plant.node.get("/latest").text.contains(#""value":99"#))
+            await plant.receiver.close()
+        }
+
         /// - Returns: How far the backup reaches, and what the command has warned of.
         private func backUp(_ plant: Plant, as name: String) throws -> (position: Int, warning: String) {
             let (place, backup, errors) = (plant.node.place, Process(), Pipe())

@@ -24,6 +24,10 @@ extension SQLiteStore: SparingStore, HoldingStore {
     }
 
     package var isAwaited: Bool { holdSign.isAwaited }
+
+    package func hear(earlier times: [DeviceID: Instant]) async throws(StoreError) {
+        try await reaching { () async throws(StoreError) in try await self.writer.hear(earlier: times) }
+    }
 }
 
 extension ReadingTables {
