@@ -55,8 +55,13 @@ struct LimitReplay {
     }
 
     /// Good values from before the clock went back seem to part a breach that the owner has seen without a break.
+    /// A fault beyond the other bound is no part of it, however early that clock has dated its start.
     private func isInPresentBreach(_ fault: AnomalyEpisode) -> Bool {
-        fault.start <= state.time ?? .distantPast
+        let hasSwung = known.contains {
+            $0.id == fault.finding.limitID && !$0.holds(state.heldValue)
+                && $0.isAbove(state.heldValue) != $0.isAbove(fault.value)
+        }
+        return !hasSwung && fault.start <= state.time ?? .distantPast
             && state.limits.told.runs.contains {
                 $0.limit == fault.finding.limitID && $0.since < fault.limitSince ?? .distantPast
             }

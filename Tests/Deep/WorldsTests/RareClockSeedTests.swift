@@ -19,6 +19,9 @@ import Testing
         expectNoFinding(in: OracleWorld(seed: 2_290_935, savesSeldom: true))
     }
 
+    /// A clock of 1970 dates the later breach, so it seems to have begun before the one beyond the other bound.
+    @Test func aBreachFromBeforeTheStepIsNoPartOfTheOppositeOne() { expectNoFinding(in: OracleWorld(seed: 2_324_881)) }
+
     @Test func aReadingBeforeAHandOverEndsTheStoredSilence() {
         expectNoFinding(in: OracleWorld(seed: 2_270_754, hasReader: true, savesSeldom: true))
     }
