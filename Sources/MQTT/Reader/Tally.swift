@@ -56,8 +56,11 @@ struct ReaderMetrics: Sendable {
     mutating func export(_ status: MQTTReaderStatus) {
         connected.record(status.version == nil ? 0 : 1)
         for (count, total) in totals {
-            total.increment(by: status.counts[count, default: 0] - exported[count, default: 0])
+            // A counter never falls, though `repeated` can.
+            let (old, new) = (exported[count, default: 0], status.counts[count, default: 0])
+            guard old < new else { continue }
+            total.increment(by: new - old)
+            exported[count] = new
         }
-        exported = status.counts
     }
 }

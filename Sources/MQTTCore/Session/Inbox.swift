@@ -31,7 +31,9 @@ struct Inbox: Sendable {
     private var expected: Set<Delivery> = []
     /// These outlast a connection, which can break between two copies.
     private var (copies, bursts) = (CopyWatch(), BurstWatch())
+    /// It falls again when messages that were taken for copies turn out to be none.
     private(set) var repeatedCount = 0
+    private(set) var presumedCopies: [String: Int] = [:]
 
     var isEmpty: Bool { entries.isEmpty }
     var isFull: Bool { entries.count >= MQTTLimits.queuedMessagesMax || bytes >= MQTTLimits.queuedBytesMax }
@@ -56,10 +58,17 @@ struct Inbox: Sendable {
             ? bursts.take(topic: topic, content: hash.value, isLive: isLive, at: now, filters: filters)
             : copies.isCopy(hash.value, for: message.subscriptions) ? 0 : 1
         if isRepeated { times = 0 }
-        if times == 0 { repeatedCount += 1 }
+        repeatedCount = max(0, repeatedCount + 1 - times)
+        if times != 1, !isRepeated, message.subscriptions.isEmpty { presume(1 - times, of: message.topic) }
         bytes += times * (message.topic.utf8.count + message.payload.count)
         entries += repeatElement(Entry(message: message, id: nil), count: max(0, times - 1))
         entries.append(Entry(message: times == 0 ? nil : message, id: message.id))
+    }
+
+    private mutating func presume(_ more: Int, of topic: String) {
+        guard presumedCopies[topic] != nil || presumedCopies.count < MQTTLimits.presumedTopicsMax else { return }
+        let count = presumedCopies[topic, default: 0] + more
+        presumedCopies[topic] = count > 0 ? count : nil
     }
 
     /// Starts a batch of all waiting messages.
@@ -104,9 +113,9 @@ struct Inbox: Sendable {
     mutating func forgetExpected() { (expected, copies, bursts) = ([], CopyWatch(), BurstWatch()) }
 
     /// Leaves all unacknowledged messages to the broker, after the connection has closed.
-    mutating func drop() { self = Inbox(repeatedCount: repeatedCount) }
+    mutating func drop() { self = Inbox(after: self) }
 
-    init(repeatedCount: Int = 0) {
-        self.repeatedCount = repeatedCount
-    }
+    init() {}
+
+    private init(after old: Inbox) { (repeatedCount, presumedCopies) = (old.repeatedCount, old.presumedCopies) }
 }

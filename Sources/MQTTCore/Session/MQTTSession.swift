@@ -67,6 +67,8 @@ package struct MQTTSession: Sendable {
     package var pauseReason: String? { pause?.reason }
     package var publishingRefusal: String? { outbox.refusal?.reason }
     package var repeatedCount: Int { inbox.repeatedCount }
+    /// For some topics, how many messages count as copies although the broker has not marked them.
+    package var presumedCopies: [String: Int] { inbox.presumedCopies }
     /// Whether no connection is open and no message waits.
     package var isIdle: Bool { link == nil && inbox.isEmpty }
 
