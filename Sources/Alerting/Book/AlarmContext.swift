@@ -95,12 +95,8 @@ struct AlarmContext: Hashable, Sendable {
                 })
     }
 
-    /// Whether the value is beyond a limit on the other side than the episode's.
     func isOnOtherSide(_ value: Double, of episode: AnomalyEpisode) -> Bool {
-        guard let side = episode.limitSide else { return false }
-        return valueLimits.limits(of: episode.series).contains {
-            !$0.holds(value) && $0.isAbove(value) != (side == .above)
-        }
+        episode.isOnOtherSide(of: value, valueLimits.limits(of: episode.series))
     }
 
     /// What the owner of the broken limit wants done.

@@ -57,11 +57,7 @@ struct LimitReplay {
     /// Good values from before the clock went back seem to part a breach that the owner has seen without a break.
     /// A fault beyond the other bound is no part of it, however early that clock has dated its start.
     private func isInPresentBreach(_ fault: AnomalyEpisode) -> Bool {
-        let hasSwung = known.contains {
-            $0.id == fault.finding.limitID && !$0.holds(state.heldValue)
-                && $0.isAbove(state.heldValue) != $0.isAbove(fault.value)
-        }
-        return !hasSwung && fault.start <= state.time ?? .distantPast
+        !fault.isOnOtherSide(of: state.heldValue, known) && fault.start <= state.time ?? .distantPast
             && state.limits.told.runs.contains {
                 $0.limit == fault.finding.limitID && $0.since < fault.limitSince ?? .distantPast
             }

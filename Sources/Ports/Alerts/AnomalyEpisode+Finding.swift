@@ -64,6 +64,12 @@ extension AnomalyEpisode {
         return side != others
     }
 
+    /// Whether the value is beyond one of the series' limits on the other side than this episode's.
+    package func isOnOtherSide(of value: Double, _ limits: @autoclosure () -> [AlarmLimit]) -> Bool {
+        guard let side = limitSide else { return false }
+        return limits().contains { !$0.holds(value) && $0.isAbove(value) != (side == .above) }
+    }
+
     package func words(names: NameCatalogue, usualNow: ClosedRange<Double>? = nil, in language: Language = .english)
         -> String
     {
