@@ -15,6 +15,7 @@ package struct PlantState: Sendable {
     private(set) var mutes: [FactKey: Mute] = [:]
     /// The mutes that recent changes have lifted, replaced or cleared away, each with its true end.
     private var pastMutes: [Mute] = []
+    private var limitEdits = RecentLimitEdits()
     private var work = WorkCalendar()
     private var kindsBesideNames: Set<String> = []
     private(set) var census = PlaceCensus()
@@ -63,12 +64,11 @@ package struct PlantState: Sendable {
     /// Keeps what the facts alone do not tell.
     mutating func note(_ change: PlantChange) {
         keepMutes(endedBy: change)
-        let movesLimits = change.edits.contains { edit in
-            [AlarmLimit.kind, FittingRecord.kind, PlaceCalendar.kind].contains(edit.key.kind)
-                || [.place, .kind].contains(NameEntry(edit.key, edit.new)?.field)
-        }
-        if movesLimits { limitIndex.changedAt = change.at }
+        limitEdits.note(change)
     }
+
+    /// The limits that have been replaced after a recent time, oldest first.
+    package func formerLimits(since time: Instant) -> [FormerLimits] { limitEdits.limits(of: self, since: time) }
 
     private mutating func keepMutes(endedBy change: PlantChange) {
         let ended = change.edits.filter { $0.key.kind == Mute.kind }.compactMap { Mute($0.key, $0.old) }.map {

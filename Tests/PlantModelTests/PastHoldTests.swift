@@ -28,6 +28,25 @@ import Testing
         #expect(plant.mutes(upTo: time(35)).count == 2, "a clock that is behind revives no mute")
     }
 
+    @Test func theLimitsBeforeRecentChangesAreKnownAfterARestart() {
+        let series = Series(device: DeviceID(unchecked: "tank"), metric: Metric(unchecked: "t"))
+        let entry = NameEntry(series.device, .place, "Cellar")
+        func limit(_ id: String, high: Double, in place: String? = nil) -> (inout PlantDraft) -> Void {
+            { $0.put(AlarmLimit(id: id, metric: series.metric, place: place, low: nil, high: high)) }
+        }
+        let plant = plant(after: [
+            (10, limit("a", high: 8)), (20, limit("a", high: 6)), (30, limit("b", high: 4, in: "Cellar")),
+            (35, { _ = $0.put(Mute(scope: .init(), since: $0.time, until: nil, reason: "")) }),
+            (40, { $0.set([entry.key: entry.factValue]) }),
+            (50, { _ = $0.remove(FactKey(AlarmLimit.kind, "a")) }),
+        ])
+        let former = plant.formerLimits(since: time(0))
+        #expect(former.map(\.until.microseconds) == [10, 20, 30, 40, 50])
+        #expect(former.map { $0.index.limits(of: series).map(\.high) } == [[], [8], [6], [6], [6, 4]])
+        #expect(plant.formerLimits(since: time(40)).count == 1)
+        #expect(plant.limitIndex.limits(of: series).map(\.high) == [4])
+    }
+
     @Test func workThatIsLongOverOrWithdrawnIsNotSearched() {
         func day(_ number: Int64) -> Instant { time(number * CalendarUnit.day.length) }
         var calendar = WorkCalendar()

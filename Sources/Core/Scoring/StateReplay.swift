@@ -74,46 +74,31 @@ package enum StateReplay {
 
     /// The rows that their owner would have saved after the last readings of their trails. Those gave no fault and ended no
     /// silence, so nothing has to be told.
-    package static func rows(of saved: SavedRows, _ models: ModelRegistry, at wall: Instant) -> [LatestRow] {
-        guard !saved.later.isEmpty else { return saved.rows }
+    /// - Parameter former: Gives the limits that have been replaced since a time, oldest first.
+    package static func rows(
+        of saved: SavedRows, _ models: ModelRegistry, at wall: Instant,
+        former: (Instant) -> [FormerLimits] = { _ in [] }
+    ) -> [LatestRow] {
+        guard let oldest = saved.rows.lazy.filter({ saved.later[$0.series] != nil }).map(\.lastHeard).min() else {
+            return saved.rows
+        }
+        let periods = LimitPeriods(former(oldest), before: models.limits, at: wall)
         var replayed: [Series: LatestRow] = [:]
         for rows in Dictionary(grouping: saved.rows, by: \.series.device).values
         where rows.contains(where: { saved.later[$0.series] != nil }) {
             let states = rows.map { (name: $0.series, state: SeriesState($0)) }
             // Only the state from before a device's silence can end it in the store.
             let last = rows.compactMap { saved.silentSince[$0.series] }.min() ?? .distantFuture
-            var (readings, unwatchedThrough) = ([Reading](), Instant.distantPast)
+            var readings: [Reading] = []
             for (row, named) in zip(rows, states) where mayStart(from: named.state) {
-                let limits = models.limits.limits(of: row.series)
                 let trail = RowTrail.of(row, among: saved.later[row.series] ?? [], at: wall).prefix { $0.time <= last }
-                let past = lastExcursionEnd(in: trail, after: row, limits, before: models.limits.changedAt, at: wall)
-                unwatchedThrough = max(unwatchedThrough, past)
-                readings += trail.prefix { $0.time <= past || !limits.areBroken(by: $0.value) }
+                readings += periods.unbroken(trail, after: row)
                     .map { Reading(series: row.series, time: $0.time, value: $0.value) }
             }
             readings.sort { ($0.time, $0.series) < ($1.time, $1.series) }
-            for row in replay(readings, on: states, models, unwatchedThrough: unwatchedThrough) {
-                replayed[row.series] = row
-            }
+            for row in replay(readings, on: states, models, periods) { replayed[row.series] = row }
         }
         return saved.rows.map { replayed[$0.series] ?? $0 }
-    }
-
-    /// Finds the last return from beyond the present limits that came before these were set. An owner that dies right after
-    /// the change has not saved such readings, because they broke no limit then.
-    /// - Returns: The time of the first reading within the limits, or the distant past.
-    private static func lastExcursionEnd(
-        in trail: ArraySlice<HistoryPoint>, after row: LatestRow, _ limits: [AlarmLimit], before change: Instant,
-        at wall: Instant
-    ) -> Instant {
-        guard !limits.isEmpty, change <= wall else { return .distantPast }
-        let earlier = trail.prefix { RowTrail.receipt(of: $0.time, after: row.age) < change }
-        var (end, wasBeyond) = (Instant.distantPast, limits.areBroken(by: row.value))
-        for point in earlier {
-            let isBeyond = limits.areBroken(by: point.value)
-            if exchange(&wasBeyond, with: isBeyond), !isBeyond { end = point.time }
-        }
-        return end
     }
 
     /// The saved states with the newest values of their trails, which is all that `/latest` needs.
@@ -136,7 +121,7 @@ package enum StateReplay {
     /// Stops before an anomaly that the owner did not find, as after a change of the model.
     private static func replay(
         _ readings: [Reading], on states: [(name: Series, state: SeriesState)], _ known: ModelRegistry,
-        unwatchedThrough: Instant
+        _ periods: LimitPeriods
     ) -> [LatestRow] {
         guard let first = readings.first, let age = states.first(where: { $0.name == first.series })?.state.age else {
             return []
@@ -146,9 +131,8 @@ package enum StateReplay {
         open.indexPanels()
         slot.state = .open(open)
         var results: [ScoreResult] = []
-        let turn = readings.partitionPoint { $0.time <= unwatchedThrough }
-        for part in [0..<turn, turn..<readings.count] where !part.isEmpty {
-            if turn > 0 { models.limits = part.lowerBound == turn ? known.limits : LimitIndex() }
+        for (part, limits) in periods.parts(of: readings, after: age) {
+            models.limits = limits
             var call = ScoreCall(
                 origin: LogID(high: 0, low: 0), writer: WriterID(0), number: CallNumber(UInt64(part.lowerBound)))
             for reading in readings[part] {
@@ -162,7 +146,7 @@ package enum StateReplay {
         }
         if let odd = results.firstIndex(of: .anomaly) {
             let earlier = readings.filter { $0.time < readings[odd].time }
-            return replay(earlier, on: states, known, unwatchedThrough: unwatchedThrough)
+            return replay(earlier, on: states, known, periods)
         }
         return slot.takeChanged(atMost: states.count).map {
             var row = $0

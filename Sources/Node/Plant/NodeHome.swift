@@ -70,6 +70,8 @@ final class NodeHome: PlantHome {
             guard plant.isKnown else { return }
             let hasOtherEnds = scoring.names.endedFormulas != plant.names.endedFormulas
             scoring.use(plant.names)
+            StateLoading.use(
+                { [weak self] in self?.present.withLock { $0 }.formerLimits(since: $0) ?? [] }, on: scoring)
             let limits = plant.limitIndex.in(scoring.models.limits.situation)
             if scoring.models.limits != limits || devices?.isEmpty == false || hasOtherEnds {
                 scoring.use(plant.limitIndex, changedIn: slots)

@@ -3,8 +3,8 @@ import Detection
 import Distributed
 import Logging
 import Platform
-import Ports
-import Telemetry
+package import Ports
+package import Telemetry
 
 /// Loads the states of an owner's slots from the store, a portion at a time (docs/develop/decisions/0089).
 package struct StateLoading {
@@ -15,6 +15,8 @@ package struct StateLoading {
         var unsaved: [LatestRow] = []
         var tombstones: [Tombstone] = []
     }
+
+    package typealias LimitsSince = @Sendable (Instant) -> [FormerLimits]
 
     /// Maximum number of tombstones per read: the capacity of 64 slots. Most slots have none.
     static let tombstonesMax = SlotCore.tombstonesMax * 64
@@ -28,8 +30,14 @@ package struct StateLoading {
     /// Whether a slot has stopped waiting since the last portion, so that this is logged once.
     private var isOverdue = false
     private var recollection = Recollection()
+    private var formerLimits: LimitsSince = { _ in [] }
 
     mutating func ask(for slot: Slot) { wanted.insert(slot) }
+
+    /// Says where replays get the limits that have been replaced since a time.
+    package static func use(_ former: @escaping LimitsSince, on owner: isolated Scoring) {
+        owner.loading.formerLimits = former
+    }
 
     /// Lets a slot check its deadlines, unless its rows are on their way.
     /// - Returns: false if the slot must go on waiting.
@@ -100,13 +108,13 @@ package struct StateLoading {
     /// The rows of some slots as of their last readings.
     static func rows(of slots: [Slot], on owner: isolated Scoring) async throws(StoreError) -> Loaded {
         let saved = try await owner.store.saved(in: slots)
-        return await replay(saved, owner.models, at: owner.clock.instant)
+        return await replay(saved, owner.models, owner.loading.formerLimits, at: owner.clock.instant)
     }
 
-    @concurrent private static func replay(_ saved: SavedRows, _ models: ModelRegistry, at wall: Instant) async
-        -> Loaded
-    {
-        let rows = StateReplay.rows(of: saved, models, at: wall)
+    @concurrent private static func replay(
+        _ saved: SavedRows, _ models: ModelRegistry, _ former: LimitsSince, at wall: Instant
+    ) async -> Loaded {
+        let rows = StateReplay.rows(of: saved, models, at: wall, former: former)
         return Loaded(rows: rows, unsaved: zip(rows, saved.rows).filter { $0.time != $1.time }.map(\.0))
     }
 

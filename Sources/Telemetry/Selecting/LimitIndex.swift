@@ -8,8 +8,6 @@ package struct LimitIndex: Hashable, Sendable {
     package var fittings = Fittings()
     /// Only owners and the alerting node fill it in.
     package var situation = Situation()
-    /// When a change of the plant has last given series other limits, as far as this node knows.
-    package var changedAt = Instant.distantPast
     /// The limits that have a circumstance, by their ids.
     package private(set) var circumstantial = SplitMap<String, AlarmLimit>()
 

@@ -53,15 +53,34 @@ extension Serial {
             await plant.receiver.close()
         }
 
-        @Test func aNewLimitRaisesNoAlarmForThemAfterACrash() async throws {
-            let plant = try await Plant(isLive: true)
+        /// Sets a limit that the last reading keeps and a held one breaks, and kills the node.
+        /// - Returns: false if the node has saved its state first.
+        private func crashAfterANewLimit(_ plant: Plant) throws -> Bool {
             _ = try hold(in: plant)
             try #require(
                 try plant.ask("POST", "/data", #"{"device_id":"room","metrics":[{"type":"t","value":99}]}"#) == 202)
             try #require(try plant.ask("PUT", "/limits/new", #"{"type":"t","high":100,"for":"0s"}"#) < 300)
-            try plant.restart(killing: true)
-            #expect(try plant.node.get("/latest").text.contains(#""value":99"#))
-            await plant.receiver.close()
+            plant.node.process.kill()
+            return try Database(plant.node.place.database).int("SELECT count(*) FROM latest WHERE value = 99") == 0
+        }
+
+        @Test func aNewLimitRaisesNoAlarmForThemAfterACrash() async throws {
+            for _ in 0..<5 {
+                let plant = try await Plant(isLive: true)
+                guard try crashAfterANewLimit(plant) else {
+                    await plant.receiver.close()
+                    continue
+                }
+                try plant.restart(killing: true)
+                #expect(try plant.node.get("/latest").text.contains(#""value":99"#))
+                let database = try Database(plant.node.place.database)
+                try plant.wait("the state") { try database.int("SELECT count(*) FROM latest WHERE value = 99") == 1 }
+                try plant.ask("POST", "/data", #"{"device_id":"hall","metrics":[{"type":"t","value":120}]}"#)
+                try plant.wait("the alarm of the hall") { !plant.messages(of: "hall").isEmpty }
+                #expect(try plant.alarms(of: "room").isEmpty && plant.episodes(of: "room").isEmpty)
+                return await plant.receiver.close()
+            }
+            Issue.record("each node saved its state before it was killed")
         }
 
         /// - Returns: How far the backup reaches, and what the command has warned of.

@@ -12,6 +12,7 @@ package class ScoringWorld: AlarmWorld {
     /// Whether the store is a `SparingStore`.
     var savesSeldom = false
     var models = ModelRegistry()
+    var formerLimits: [FormerLimits] = []
     var owner: VirtualOwner?
     /// Scored readings on their way to the store.
     var unstored: [(batch: ScoredBatch, at: Int)] = []
@@ -86,7 +87,7 @@ package class ScoringWorld: AlarmWorld {
                 $0.series == row.series && $0.start >= row.time && $0.end ?? $0.start == $0.start
             }.map(\.start).min()
         }
-        let rows = StateReplay.rows(of: saved, models, at: wall)
+        let rows = StateReplay.rows(of: saved, models, at: wall) { _ in formerLimits }
         handle(.warmed(rows, []))
         owner?.slot.markChanged(zip(rows, saved.rows).filter { $0.time != $1.time }.map(\.0))
     }

@@ -104,6 +104,7 @@ package final class OracleWorld: ScoringWorld {
         }
         if age > 0, receivers.contains(where: { $0.validFrom == age }) { restartSenders() }
         if age == extras.removal?.at {
+            formerLimits.append(FormerLimits(limits, until: wall))
             limits = LimitIndex(Array(plant.limits.dropLast()), places: DeviceMap(plant.places))
             use(limits)
         }
