@@ -93,7 +93,7 @@ import Testing
             "IngestCore": 1_387,
             "MembershipCore": 820,
             "Scoring": 913,
-            "SeriesState": 853,
+            "SeriesState": 852,
             "SlotCore": 861,
             "World": 1_500,
         ])

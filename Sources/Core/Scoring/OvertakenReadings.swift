@@ -57,7 +57,8 @@ package enum OvertakenReadings {
                 ?? (known.areBroken(by: point.value) ? point.time : nil)
             return start.flatMap { start in
                 waiting.contains {
-                    $0.from <= start && point.time <= $0.through && (isUnscored || $0.missedThrough != nil)
+                    $0.from <= start && point.time <= $0.through
+                        && (isUnscored || ($0.missedThrough != nil && $0.judged?.through ?? .distantPast < start))
                 } ? nil : start
             }
         }

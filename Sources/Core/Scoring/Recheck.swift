@@ -4,6 +4,13 @@ import Telemetry
 
 /// A span in which the store may have readings of a watched series that its owner did not see in their order.
 struct Recheck: Hashable, Sendable {
+    /// The start of a missed span may be a mere gap, in which an owner has judged each reading that is not stored unscored.
+    struct Judged: Hashable, Sendable {
+        /// Where that part ends, and the breaches at that time.
+        let through: Instant
+        let limits: LimitWatch
+    }
+
     /// The time of the first stored reading to check, and the breaches at that time.
     var from: Instant
     var limits: LimitWatch
@@ -13,6 +20,7 @@ struct Recheck: Hashable, Sendable {
     let firstSeen: Instant
     /// Readings up to this time were missed even if none is stored unscored: they came late, or went to another owner.
     var missedThrough: Instant?
+    var judged: Judged?
     /// The newest reading that the store was seen to have, and when.
     var stored: Vigil.Receipt?
     /// The breaches that the owner has taken over, and reports itself.
@@ -47,6 +55,27 @@ struct Recheck: Hashable, Sendable {
     mutating func extend(through time: Instant, isBehindStep: Bool) {
         through = max(through, time)
         if isBehindStep { note(sinceStep: [time]) }
+    }
+
+    /// Notes that readings have been missed from this time to the end of the span.
+    mutating func miss(from time: Instant, _ breaches: LimitWatch) {
+        if missedThrough == nil {
+            judged = from < time ? Judged(through: time, limits: breaches) : nil
+        } else if time < judged?.through ?? time {
+            judged = nil
+        }
+        missedThrough = through
+    }
+
+    /// The span without its start, if the store shows that all of that was judged. A newer limit must not judge it again.
+    /// - Parameter reach: Up to when the points count as whole.
+    func withoutJudged(_ points: ArraySlice<HistoryPoint>, through reach: Instant) -> Recheck {
+        guard let judged, judged.through <= reach,
+            !points.contains(where: { $0.result == .unscored && $0.time <= judged.through })
+        else { return self }
+        var rest = self
+        (rest.from, rest.limits, rest.lasting) = (judged.through, judged.limits, [])
+        return rest
     }
 
     mutating func note(sinceStep times: [Instant]) {

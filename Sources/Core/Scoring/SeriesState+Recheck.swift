@@ -39,9 +39,7 @@ extension SeriesState {
         let from = isCovered ? late : late.advanced(byMicroseconds: -patience)
         let before = vigil?.rechecks.last
         suspect(from: from, through: time ?? late, isMissed: true)
-        keepVigil {
-            if $0.rechecks.last?.from != before?.from || before?.missedThrough == nil { $0.hasUnsavedSpan = true }
-        }
+        keepVigil { $0.noteLate(after: before) }
         unsaved.noteNews()
     }
 
@@ -92,7 +90,8 @@ extension SeriesState {
         let newest = seen.last?.time ?? span.from
         let waited = span.stored.map { now.microseconds(since: $0.moment) >= Self.settleFor } == true
         let settled = isCut ? newest : waited ? span.stored?.receivedAt : nil
-        var replay = LimitReplay(seen, in: span, markAt: settled, of: series, self, models)
+        let part = span.withoutJudged(seen, through: settled ?? newest)
+        var replay = LimitReplay(seen.drop { $0.time < part.from }, in: part, markAt: settled, of: series, self, models)
         let hasMissed = span.missedThrough != nil || seen.contains { $0.result == .unscored }
         let before = limits
         if span.isBeforeStep, !isCut, let last = seen.last, last.time > time {
@@ -128,7 +127,7 @@ extension SeriesState {
         // A whole page may have one time.
         span.from = isCut ? max(settled, span.from.advanced(byMicroseconds: 1)) : settled
         (span.limits, span.stored) = (replay.atMark, isCut ? nil : Vigil.Receipt(receivedAt: newest, moment: now))
-        (span.lasting, span.lookBack) = (isCut ? replay.lasting : [], 0)
+        (span.lasting, span.lookBack, span.judged) = (isCut ? replay.lasting : [], 0, nil)
         span.adopted = span.adopted.filter { replay.atMark.runs.contains($0) || replay.last.runs.contains($0) }
         if isDone, span.isBeforeStep { unsaved.noteNews() }
         keepVigil { $0.rechecks.replaceSubrange(0...0, with: isDone ? [] : [span]) }

@@ -79,8 +79,15 @@ struct Vigil: Hashable, Sendable {
         // A backlog may still be on its way to the store.
         if isMissed, through <= span.through { span.stored = nil }
         span.extend(through: through, isBehindStep: timeBeforeStep ?? through > through)
-        if isMissed { span.missedThrough = span.through }
+        if isMissed { span.miss(from: from, limits) }
         rechecks.append(span)
+    }
+
+    /// A late reading may change the faults on both sides of it, so all of the present span counts as missed.
+    /// - Parameter before: The last span before that reading.
+    mutating func noteLate(after before: Recheck?) {
+        if rechecks.last?.from != before?.from || before?.missedThrough == nil { hasUnsavedSpan = true }
+        if let last = rechecks.indices.last { rechecks[last].judged = nil }
     }
 
     /// The true time of a reading from a clock that was behind and is right again. At the reading's own time, older

@@ -1,4 +1,5 @@
 import Core
+import Detection
 import Ports
 import Telemetry
 import Testing
@@ -57,6 +58,35 @@ import Testing
         owner = owner.restarted(after: 5, for: 60)
         owner.compare(for: 120)
         #expect(owner.faults.map(\.limitSince) == [broken])
+    }
+
+    /// The gap before the excursion is still open at the restart. Only a reading that no owner has judged is news.
+    @Test(arguments: [true, false]) func aRestartAppliesNoNewLimitToJudgedReadings(wasJudged: Bool) {
+        var owner = Self.quietDoor(for: 60)
+        owner.hear(4)
+        owner.wait(5)
+        if wasJudged { owner.hear(9) } else { owner.store(9) }
+        owner.wait(5)
+        owner.hear(4)
+        owner = owner.restarted(after: 5, for: 0)
+        owner.hear(4)
+        owner.compare(for: 120)
+        #expect(owner.faults.map(\.value) == (wasJudged ? [] : [9]))
+    }
+
+    @Test func aRestartCountsNoBreachFromBeforeItsLimit() {
+        var owner = Self.quietDoor()
+        owner.models.limits = LimitIndex([AlarmLimit(id: "l", metric: Metric(unchecked: "t*"), low: nil, high: 30)])
+        for _ in 0..<3 {
+            owner.wait(5)
+            owner.hear(9)
+        }
+        let changed = owner.time()
+        owner = owner.restarted(after: 5, for: 60)
+        owner.wait(1)
+        owner.hear(9)
+        owner.compare(for: 120)
+        #expect(owner.faults.map(\.limitSince) == [changed])
     }
 
     @Test func aGapOfManyPagesIsCheckedWhole() {
