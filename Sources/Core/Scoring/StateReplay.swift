@@ -76,8 +76,7 @@ package enum StateReplay {
     /// silence, so nothing has to be told.
     /// - Parameter former: Gives the limits that have been replaced since a time, oldest first.
     package static func rows(
-        of saved: SavedRows, _ models: ModelRegistry, at wall: Instant,
-        former: (Instant) -> [FormerLimits] = { _ in [] }
+        of saved: SavedRows, _ models: ModelRegistry, at wall: Instant, former: (Instant) -> [FormerLimits]
     ) -> [LatestRow] {
         guard let oldest = saved.rows.lazy.filter({ saved.later[$0.series] != nil }).map(\.lastHeard).min() else {
             return saved.rows

@@ -18,7 +18,6 @@ struct SparingOwner {
     /// Those that the store has without an end.
     var silences: [Silence] = []
     var round = 0
-    var formerLimits: [FormerLimits] = []
     var random = SeededGenerator(seed: 3)
     /// What the last metric reports instead of a measurement.
     var word: Double?
@@ -76,12 +75,16 @@ struct SparingOwner {
         if !waiting.heard.isEmpty || taken.contains(where: \.isHeard) { heardCount += 1 }
     }
 
+    func replayed(_ saved: SavedRows? = nil) -> [LatestRow] {
+        StateReplay.rows(of: saved ?? self.saved, bench.models, at: wall) { _ in [] }
+    }
+
     /// The owner that takes over after a crash.
     func successor(_ saved: SavedRows? = nil) -> Self {
         var next = self
         next.ends = []
         next.bench.core = SlotCore(slot: SlotBench.slot)
-        next.bench.open(StateReplay.rows(of: saved ?? self.saved, bench.models, at: wall) { _ in formerLimits })
+        next.bench.open(replayed(saved))
         return next
     }
 

@@ -72,7 +72,7 @@ struct StateReplayTests {
         }
         #expect(isLearning())
         next.rows = owner.rows
-        let rows = StateReplay.rows(of: next.saved, next.bench.models, at: next.wall)
+        let rows = next.replayed()
         #expect(rows.first?.time == next.newest)
         next.bench.handle(.warmed(rows, []))
         #expect(!isLearning())
@@ -104,7 +104,7 @@ struct StateReplayTests {
         next.rows = owner.rows
         var ends: [SilenceEnd] = []
         if isBlind {
-            let rows = StateReplay.rows(of: next.saved, next.bench.models, at: next.wall)
+            let rows = next.replayed()
             for case .silenceEnded(let end) in next.bench.handle(.warmed(rows, [])) { ends.append(end) }
         } else {
             next = next.successor()
@@ -136,7 +136,7 @@ struct StateReplayTests {
         owner.send(5, lag: 300_000_000)
         #expect(owner.saves == Array(401...406))
         owner.rows = old
-        let row = try #require(StateReplay.rows(of: owner.saved, owner.bench.models, at: owner.wall).first)
+        let row = try #require(owner.replayed().first)
         #expect(row.time == owner.wall && row.lastHeard == old[row.series]?.lastHeard)
     }
 
@@ -154,7 +154,7 @@ struct StateReplayTests {
         #expect(owner.saves == [])
         var next = owner.successor()
         #expect(next.newest == owner.wall)
-        let rows = [owner.saved.rows[0], StateReplay.rows(of: owner.saved, owner.bench.models, at: owner.wall)[0]]
+        let rows = [owner.saved.rows[0], owner.replayed()[0]]
         #expect(rows.map { $0.state.firstRange(of: "/gap".utf8) != nil } == [false, true])
         #expect(next.send(20) == owner.send(20))
     }
