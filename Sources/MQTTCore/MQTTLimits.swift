@@ -18,8 +18,6 @@ package enum MQTTLimits {
     static let queuedBytesMax = 4 << 20
     /// Maximum number of acknowledged messages remembered for recognising a redelivery: all packet ids.
     static let rememberedMax = 65_535
-    /// Maximum number of topics whose presumed copies are counted apart.
-    static let presumedTopicsMax = 10
     /// Maximum number of unacknowledged SUBSCRIBE and UNSUBSCRIBE packets.
     static let requestsMax = 16
     /// Maximum number of unacknowledged messages that Starling publishes.

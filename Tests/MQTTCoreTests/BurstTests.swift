@@ -18,14 +18,14 @@ struct BurstTests {
     mutating func aBacklogWithoutCopiesIsWhole(backlog: [String]) {
         bench.take(backlog)
         #expect(bench.payloads == backlog)
-        #expect(bench.session.repeatedCount == 0 && bench.session.presumedCopies == [:])
+        #expect(bench.session.repeatedCount == 0 && bench.presumedCopies["a/b", default: 0] == 0)
     }
 
     @Test mutating func aBacklogOfEqualValuesCountsOnceIfTheBrokerHasAlwaysSentCopies() {
         let values = (1...8).map(String.init) + Array(repeating: "0", count: 20)
         bench.take(doubled(values))
         #expect(bench.payloads == values)
-        #expect(bench.session.presumedCopies == ["a/b": values.count])
+        #expect(bench.presumedCopies == ["a/b": values.count])
     }
 
     @Test(arguments: [([], ["1", "1"]), (["0", "2"], ["0", "2", "1", "1"]), (["0", "0"], ["0", "1"])])

@@ -10,6 +10,7 @@ struct SessionBench {
     var version = MQTTVersion.v5
     var sent: [ClientPacket] = []
     var batches: [[MQTTMessage]] = []
+    var presumedCopies: [String: Int] = [:]
     var reads = 0
 
     init(_ filters: [String] = []) { handle(.want(filters.map { Subscription($0) })) }
@@ -20,6 +21,7 @@ struct SessionBench {
             case .connect(let number): link = number
             case .send(_, let packets, let used): (sent, version) = (sent + packets, used)
             case .ingest(let batch): batches.append(batch)
+            case .presume(let copies): presumedCopies.merge(copies, uniquingKeysWith: +)
             case .read: reads += 1
             default: break
             }

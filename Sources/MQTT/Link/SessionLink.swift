@@ -15,7 +15,7 @@ struct SessionLink {
         case .send(_, let packets, let version): link?.send(packets.flatMap { $0.bytes(version) })
         case .read: link?.readMore()
         case .close(let number): if link?.number == number { link.take()?.close() }
-        case .ingest, .retry, .began, .remember: break
+        case .ingest, .presume, .retry, .began, .remember: break
         }
     }
 

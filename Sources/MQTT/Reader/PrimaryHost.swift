@@ -59,7 +59,7 @@ struct PrimaryHost: Sendable {
                     report(.publish([birth].compactMap(\.self)))
                 }
                 report(.ingested(.done))
-            case .retry, .remember: break
+            case .presume, .retry, .remember: break
             }
         }
     }

@@ -48,7 +48,7 @@ extension Reader {
                 starling/#, or set --mqtt-alarms off
                 """
             },
-            interpreter.rules.advice(onPresumedCopiesOf: session.presumedCopies.keys),
+            tally.presumedCopies.advice,
         ]
         return others.compactMap(\.self) + RefusalAdvice.troubles(of: status.filters)
     }

@@ -158,6 +158,7 @@ actor Reader {
             case .connect, .send, .read, .close:
                 link.perform(effect, at: settings.address) { [input = events.continuation] in input.yield($0) }
             case .ingest(let messages): ingest(messages)
+            case .presume(let copies): tally.presumedCopies.add(copies, where: interpreter.mayGiveReadings)
             case .retry: retry()
             case .began(let version, let hasSession): noteBeginning(version, hasSession: hasSession)
             // A spare session stays on record until it is empty.

@@ -12,6 +12,7 @@ struct Tally: Sendable {
     private(set) var counts: [MQTTReaderStatus.Count: UInt64] = [:]
     /// Oldest first.
     private(set) var unmapped: [MQTTReaderStatus.Unmapped] = []
+    var presumedCopies = PresumedCopies()
 
     mutating func add(_ amount: Int, to count: MQTTReaderStatus.Count) { counts[count, default: 0] += UInt64(amount) }
 

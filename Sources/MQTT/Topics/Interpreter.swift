@@ -75,6 +75,14 @@ struct Interpreter: Sendable {
         return meaning
     }
 
+    func mayGiveReadings(on topic: String) -> Bool {
+        let levels = TopicFilter.levels(of: topic)
+        return switch rules.role(of: levels) {
+        case .readings, .sparkplug: true
+        case .availability, .config, .birth, .ignored, nil: !discovery.listeners(of: topic, levels).0.isEmpty
+        }
+    }
+
     private static let isOnline = ["online": true, "true": true, "offline": false, "false": false]
 
     private static func payload(_ bytes: [UInt8], from form: Sender.Form?) -> JSONTree? {

@@ -98,22 +98,6 @@ struct TopicRules: Sendable {
         return nil
     }
 
-    /// Only the operator can remove the doubt whether an equal message is a copy (docs/develop/decisions/0034).
-    /// - Returns: nil if none of the topics can carry readings.
-    func advice(onPresumedCopiesOf topics: some Sequence<String>) -> String? {
-        topics.filter { topic in
-            switch role(of: TopicFilter.levels(of: topic)) {
-            case .readings, .sparkplug, nil: true
-            case .availability, .config, .birth, .ignored: false
-            }
-        }.min().map {
-            """
-            equal messages in a row on topics such as \($0) may be miscounted, because several filters match them and the \
-            broker does not mark its copies: list only the presets of your devices, and patterns that do not overlap
-            """
-        }
-    }
-
     /// The filters to subscribe to, without those that another one covers.
     /// - Parameters:
     ///   - discovered: the topics that discovery names.

@@ -33,7 +33,8 @@ struct Inbox: Sendable {
     private var (copies, bursts) = (CopyWatch(), BurstWatch())
     /// It falls again when messages that were taken for copies turn out to be none.
     private(set) var repeatedCount = 0
-    private(set) var presumedCopies: [String: Int] = [:]
+    /// Those among the waiting messages, by topic.
+    private var presumedCopies: [String: Int] = [:]
 
     var isEmpty: Bool { entries.isEmpty }
     var isFull: Bool { entries.count >= MQTTLimits.queuedMessagesMax || bytes >= MQTTLimits.queuedBytesMax }
@@ -59,24 +60,20 @@ struct Inbox: Sendable {
             : copies.isCopy(hash.value, for: message.subscriptions) ? 0 : 1
         if isRepeated { times = 0 }
         repeatedCount = max(0, repeatedCount + 1 - times)
-        if times != 1, !isRepeated, message.subscriptions.isEmpty { presume(1 - times, of: message.topic) }
+        if times != 1, !isRepeated, message.subscriptions.isEmpty {
+            presumedCopies[message.topic, default: 0] += 1 - times
+        }
         bytes += times * (message.topic.utf8.count + message.payload.count)
         entries += repeatElement(Entry(message: message, id: nil), count: max(0, times - 1))
         entries.append(Entry(message: times == 0 ? nil : message, id: message.id))
     }
 
-    private mutating func presume(_ more: Int, of topic: String) {
-        guard presumedCopies[topic] != nil || presumedCopies.count < MQTTLimits.presumedTopicsMax else { return }
-        let count = presumedCopies[topic, default: 0] + more
-        presumedCopies[topic] = count > 0 ? count : nil
-    }
-
     /// Starts a batch of all waiting messages.
     /// - Returns: nil if none waits, or a batch is in progress.
-    mutating func beginBatch() -> [MQTTMessage]? {
+    mutating func beginBatch() -> (messages: [MQTTMessage], presumedCopies: [String: Int])? {
         guard inProgress == 0, !entries.isEmpty else { return nil }
         inProgress = entries.count
-        return entries.compactMap(\.message)
+        return (entries.compactMap(\.message), exchange(&presumedCopies, with: [:]))
     }
 
     /// - Returns: the packet ids to acknowledge.
@@ -117,5 +114,5 @@ struct Inbox: Sendable {
 
     init() {}
 
-    private init(after old: Inbox) { (repeatedCount, presumedCopies) = (old.repeatedCount, old.presumedCopies) }
+    private init(after old: Inbox) { repeatedCount = old.repeatedCount }
 }

@@ -67,8 +67,6 @@ package struct MQTTSession: Sendable {
     package var pauseReason: String? { pause?.reason }
     package var publishingRefusal: String? { outbox.refusal?.reason }
     package var repeatedCount: Int { inbox.repeatedCount }
-    /// For some topics, how many messages count as copies although the broker has not marked them.
-    package var presumedCopies: [String: Int] { inbox.presumedCopies }
     /// Whether no connection is open and no message waits.
     package var isIdle: Bool { link == nil && inbox.isEmpty }
 
@@ -146,7 +144,10 @@ package struct MQTTSession: Sendable {
 
     /// Starts whatever the event has made possible.
     private mutating func proceed(_ now: Moment) {
-        if let batch = inbox.beginBatch() { effects.append(.ingest(batch)) }
+        if let (messages, presumedCopies) = inbox.beginBatch() {
+            if !presumedCopies.isEmpty { effects.append(.presume(copies: presumedCopies)) }
+            effects.append(.ingest(messages))
+        }
         if phase == .connected, let broker = link?.broker {
             let requests = subscriptions.requests(at: now, withIdentifiers: broker.hasSubscriptionIDs, &ids)
             if subscriptions.held != remembered {

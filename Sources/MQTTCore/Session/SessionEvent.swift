@@ -36,6 +36,9 @@ package enum SessionEffect: Hashable, Sendable {
     case close(link: Int)
     /// Turn the messages into readings and append them to the log. One batch is in progress at a time.
     case ingest([MQTTMessage])
+    /// For each topic, how many more messages count as copies although the broker has not marked them. The number is
+    /// negative if earlier ones have turned out to be none.
+    case presume(copies: [String: Int])
     /// Offer the batch that was answered with `later` again.
     case retry
     /// The broker accepted the connection. Queued publications of earlier connections are gone.

@@ -194,7 +194,7 @@ package struct BrokerWorld {
                 if nodes[index].isOffered { faults.append("two batches are in progress") }
                 (nodes[index].batch, nodes[index].isOffered) = (batch, true)
             case .retry: nodes[index].isOffered = true
-            case .began, .remember: break
+            case .began, .presume, .remember: break
             }
         }
     }
