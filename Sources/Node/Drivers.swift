@@ -57,7 +57,7 @@ package struct Drivers: Sendable {
         storeGuard = settings.storeGuard(store, log, logger)
         let ingest = Ingest(
             log: log, store: store, node: settings.name, limits: settings.limits, clock: clock, logger: logger,
-            reserveFile: settings.reserveFile, copying: Ingest.Copying(settings.copies, among: peers),
+            copying: Ingest.Copying(settings.copies, among: peers),
             storeGuard: storeGuard, scoring: peers.scoring)
         (self.peers, self.scoring, self.ingest) = (peers, scoring, ingest)
         keeper = Keeper(settings: (settings.name, settings.site, settings.copies, settings.limits), beside: ingest)

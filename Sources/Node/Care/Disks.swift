@@ -49,7 +49,7 @@ actor Disks {
                 NodeReport.Disk(folder: folder, size: disk.size, free: disk.free, fullIn: watches[index].fullIn))
             if hasLog { look.hasRoomForLog = watches[index].hasRoom }
             var uses: DiskWatch.Uses = hasLog ? [("the ingest log" as Wording, Int64(clamping: log.neededBytes))] : []
-            if hasStore, let file = settings.storeFile, let reserve = settings.reserveFile {
+            if hasStore, let file = settings.storeFile, case let reserve = ReserveFile.path(ofStore: file) {
                 uses.insert(
                     (
                         "the store" as Wording,
@@ -67,8 +67,6 @@ actor Disks {
 }
 
 extension Node.Settings {
-    var reserveFile: String? { storeFile.map(ReserveFile.path) }
-
     /// A process that only drains a log has no mark.
     func storeGuard(_ store: any Store, _ log: IngestLog, _ logger: Logger) -> StoreGuard? {
         listens ? StoreGuard(node: name, store: store, log: log, clock: wallClock, logger: logger) : nil

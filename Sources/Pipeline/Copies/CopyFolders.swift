@@ -26,7 +26,8 @@ struct CopyFolders: Sendable {
     init(beside log: IngestLog) {
         path = log.folder.path + "/copies"
         settings = IngestLog.Settings(
-            limitBytes: log.limitBytes, segmentBytes: min(Self.segmentBytesMax, log.limitBytes / Self.segmentsPerRoom))
+            limitBytes: log.limitBytes, segmentBytes: min(Self.segmentBytesMax, log.limitBytes / Self.segmentsPerRoom),
+            reserveFile: log.settings.reserveFile)
     }
 
     var roomBytes: UInt64 { settings.limitBytes }

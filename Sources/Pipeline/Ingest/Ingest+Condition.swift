@@ -55,9 +55,8 @@ extension Ingest {
         }
     }
 
-    /// Whether the log has refused readings for lack of room, and no room has been seen since.
-    package nonisolated var isDiskFull: Bool { diskFull.withLock { $0 != nil } }
+    package nonisolated var isDiskFull: Bool { diskFull.load(ordering: .relaxed) }
 
     /// A node that is not ready gets no readings, so it cannot wait for a write to succeed.
-    package nonisolated func noteRoom() { diskFull.withLock { $0 = nil } }
+    package nonisolated func noteRoom() { diskFull.store(false, ordering: .relaxed) }
 }

@@ -31,10 +31,6 @@ extension Ingest {
 
     private nonisolated func append(_ number: IngestCore.AppendNumber, _ records: [LogRecord]) async {
         let needsSync = records.contains(where: \.holdsReadings)
-        // Room that a full disk has for a moment is the store's reserve, which readings must not take.
-        if needsSync, let reason = diskFull.withLock({ $0 }), reserveFile.map(FileSystem.bytes) == 0 {
-            return await step(.appendFailed(number, .diskFull(reason)))
-        }
         do {
             if needsSync, hasKeeper.load(ordering: .relaxed) {
                 try await appendAndShip(number, records)
@@ -61,7 +57,7 @@ extension Ingest {
         case .full, .diskFull, .busy:
             if !isLogFull { logger.warning("the ingest log is refusing readings", metadata: ["reason": "\(error)"]) }
             isLogFull = true
-            if error.code == .diskFull { diskFull.withLock { $0 = "\(error)" } }
+            if error.code == .diskFull { diskFull.store(true, ordering: .relaxed) }
             return switch error.code {
             case .diskFull: .diskFull("\(error)")
             case .busy: .busy("\(error)")

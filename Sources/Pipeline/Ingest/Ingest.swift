@@ -50,10 +50,8 @@ package actor Ingest {
     var lookedAt: LogPosition?
     var training = TrainingWatch()
     var ownerWatch = OwnerWatch()
-    /// The file in which an embedded store keeps room for a full disk. It is empty while the store uses that room.
-    let reserveFile: String?
-    /// The log's error while its disk is full.
-    let diskFull = Mutex<String?>(nil)
+    /// Whether the log has refused an append for lack of room, and no room has been seen since.
+    let diskFull = Atomic(false)
     let beforeCommit = Mutex<(@Sendable ([Instant]) async -> Void)?>(nil)
     /// The batches that the log has refused.
     package nonisolated let unlogged: AsyncStream<ReadingBatch>
@@ -83,7 +81,7 @@ package actor Ingest {
 
     package init(
         log: IngestLog, store: any ReadingStore, node: String, limits: IngestLimits, clock: SystemClock,
-        logger: Logger, reserveFile: String? = nil, copying: Copying = Copying(), storeGuard: StoreGuard? = nil,
+        logger: Logger, copying: Copying = Copying(), storeGuard: StoreGuard? = nil,
         scoring: @escaping @Sendable (Owner) throws -> Scoring
     ) {
         self.log = log
@@ -91,7 +89,6 @@ package actor Ingest {
         self.node = node
         self.clock = clock
         self.logger = logger
-        self.reserveFile = reserveFile
         self.scoring = scoring
         busyRetryAfterSeconds = limits.busyRetryAfterSeconds
         (self.copying, watch) = (copying, storeGuard?.watch)

@@ -19,9 +19,11 @@ struct DiskReserve {
     }
 
     mutating func lend<T>(_ body: () throws -> T) rethrows -> T {
-        if bytes > 0 { _ = truncate(path, 0) }
-        defer { fill() }
-        return try body()
+        try ReserveLock.lending(path) {
+            if bytes > 0 { _ = truncate(path, 0) }
+            defer { fill() }
+            return try body()
+        }
     }
 
     /// Takes back room that has become free. It seldom looks, so it may be called with every write.

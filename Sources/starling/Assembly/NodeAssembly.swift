@@ -133,9 +133,11 @@ enum NodeAssembly {
 
     private static func openLog(_ settings: NodeSettings, _ logger: Logger) throws -> (IngestLog, isDamaged: Bool) {
         var random = SystemRandomNumberGenerator()
+        let reserve: String? =
+            if case .sqlite(let path) = settings.store { ReserveFile.path(ofStore: path) } else { nil }
         let (log, found) = try IngestLog.open(
             directory: settings.dataDirectory,
-            settings: IngestLog.Settings(limitBytes: UInt64(clamping: settings.logLimitBytes)),
+            settings: IngestLog.Settings(limitBytes: UInt64(clamping: settings.logLimitBytes), reserveFile: reserve),
             newID: LogID(using: &random))
         let metadata: Logger.Metadata = [
             "log": "\(log.id)", "readings": "\(log.end - log.base)", "bytes": "\(log.sizeBytes)",

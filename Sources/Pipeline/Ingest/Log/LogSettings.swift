@@ -17,8 +17,14 @@ extension IngestLog {
         package let limitBytes: UInt64
         /// Maximum segment size, unless a single record is larger.
         package let segmentBytes: UInt64
+        /// The file in which an embedded store keeps room for a full disk. The log must not take that room.
+        package let reserveFile: String?
 
-        package init(limitBytes: UInt64 = limitBytesDefault, segmentBytes: UInt64 = segmentBytesDefault) {
+        package init(
+            limitBytes: UInt64 = limitBytesDefault, segmentBytes: UInt64 = segmentBytesDefault,
+            reserveFile: String? = nil
+        ) {
+            self.reserveFile = reserveFile
             self.limitBytes = max(limitBytes, Self.limitBytesMin)
             let largest = self.limitBytes / Self.segmentsCountMin
             self.segmentBytes = max(Self.pageBytes, min(segmentBytes, largest))

@@ -1,5 +1,6 @@
 import Core
 import Glibc
+import Platform
 import Telemetry
 
 /// Appends to the last segment and starts new ones. Confined to the log's writing queue.
@@ -160,6 +161,16 @@ struct LogWriter {
 
     /// Preallocates the space for `parts`, creating segments as needed.
     private mutating func reserve(_ parts: [Part], lastBytes: ClosedRange<UInt64>) throws(LogError) -> [Made] {
+        guard parts.count > 1 || lastBytes.upperBound > current.allocatedBytes else { return [] }
+        let made = try ReserveLock.sparing(settings.reserveFile, in: folder.path) { () throws(LogError) in
+            try grow(for: parts, lastBytes: lastBytes)
+        }
+        if let made { return made }
+        guard parts.count > 1 || lastBytes.lowerBound > current.allocatedBytes else { return [] }
+        throw folder.failure("cannot lengthen the log while the store uses its reserve", ENOSPC)
+    }
+
+    private mutating func grow(for parts: [Part], lastBytes: ClosedRange<UInt64>) throws(LogError) -> [Made] {
         let currentBytes = parts.count == 1 ? lastBytes : parts[0].end...parts[0].end
         var made: [Made] = []
         do throws(LogError) {

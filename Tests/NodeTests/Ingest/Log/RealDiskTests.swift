@@ -1,7 +1,9 @@
 import Core
+import Dispatch
 import Glibc
 import Node
 import Pipeline
+import Platform
 import Telemetry
 import Testing
 
@@ -37,6 +39,38 @@ struct RealDiskTests {
         let more = try await fill(again, [400, 400], &generator, sync: true)
         #expect(try await contents(of: again).records == written + more)
         await again.close()
+    }
+
+    /// The log goes on filling the room that it has set aside. A reserve on another disk does not concern it.
+    @Test(arguments: [true, false]) mutating func theLogDoesNotGrowIntoALentReserve(isOnItsDisk: Bool) async throws {
+        let (folder, other) = (try TemporaryFolder(), try TemporaryFolder())
+        let mount = try #require(Mount(at: folder.path, options: "size=8m"))
+        defer { mount.unmount() }
+        let reserve = (isOnItsDisk ? folder : other).path + "/starling.reserve"
+        close(creat(reserve, 0o600))
+        let (log, _) = try open(folder.sub(), IngestLog.Settings(segmentBytes: 64 << 10, reserveFile: reserve))
+        var written = try await fill(log, [1], &generator)
+        let (lent, entered) = AsyncStream.makeStream(of: Void.self)
+        let done = DispatchSemaphore(value: 0)
+        DispatchQueue.global().async {
+            ReserveLock.lending(reserve) {
+                entered.yield()
+                done.wait()
+            }
+            entered.finish()
+        }
+        var steps = lent.makeAsyncIterator()
+        await steps.next()
+        written += try await fill(log, [100], &generator)
+        let large = LogRecord.readings(log.end, batch(20_000, &generator))
+        var refusal: LogError.Code?
+        do throws(LogError) { try await log.append([large], sync: true) } catch { refusal = error.code }
+        done.signal()
+        await steps.next()
+        #expect(refusal == (isOnItsDisk ? .diskFull : nil))
+        if refusal != nil { try await log.append([large], sync: true) }
+        #expect(try await contents(of: log).records == written + [large])
+        await log.close()
     }
 
     @Test mutating func keptSegmentsLeaveADiskThatRunsShort() async throws {
