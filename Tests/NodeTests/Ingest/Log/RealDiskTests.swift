@@ -48,7 +48,7 @@ struct RealDiskTests {
         defer { mount.unmount() }
         let reserve = (isOnItsDisk ? folder : other).path + "/starling.reserve"
         close(creat(reserve, 0o600))
-        let (log, _) = try open(folder.sub(), IngestLog.Settings(segmentBytes: 64 << 10, reserveFile: reserve))
+        let (log, _) = try open(folder.sub(), IngestLog.Settings(segmentBytes: 16 << 10, reserveFile: reserve))
         var written = try await fill(log, [1], &generator)
         let (lent, entered) = AsyncStream.makeStream(of: Void.self)
         let done = DispatchSemaphore(value: 0)
@@ -62,7 +62,7 @@ struct RealDiskTests {
         var steps = lent.makeAsyncIterator()
         await steps.next()
         written += try await fill(log, [100], &generator)
-        let large = LogRecord.readings(log.end, batch(20_000, &generator))
+        let large = LogRecord.readings(log.end, batch(4_096, &generator))
         var refusal: LogError.Code?
         do throws(LogError) { try await log.append([large], sync: true) } catch { refusal = error.code }
         done.signal()
