@@ -18,6 +18,12 @@ struct DiskReserve {
         bytes = min(bytesMax, (FileSystem(of: place.turnPath)?.size ?? 0) / SQLiteLimits.reserveShare)
     }
 
+    /// The size of the write-ahead log that starts a checkpoint. It is at most half the reserve, so that the last one fits.
+    static func walBytes(at place: DatabaseLocation) -> Int64 {
+        let reserve = (FileSystem(of: place.turnPath)?.size ?? .max) / SQLiteLimits.reserveShare
+        return min(SQLiteLimits.walBytesBeforeCheckpoint, reserve / 2)
+    }
+
     mutating func lend<T>(_ body: () throws -> T) rethrows -> T {
         try ReserveLock.lending(path) {
             if bytes > 0 { _ = truncate(path, 0) }

@@ -1,3 +1,4 @@
+import Platform
 import Ports
 import SQL
 
@@ -48,6 +49,15 @@ struct FreeRoom {
     static func rewrite(_ connection: SQLiteConnection) throws(StoreError) {
         defer { try? connection.execute("PRAGMA temp_store = DEFAULT") }
         try connection.execute("PRAGMA temp_store = MEMORY; \(keepingMap); VACUUM")
+    }
+
+    /// Empties the write-ahead log on a full disk, where each write would otherwise lengthen it. A checkpoint that does not fit
+    /// would only use up the last room.
+    static func cutIfItFits(_ connection: SQLiteConnection, at place: DatabaseLocation) {
+        guard let room = try? FreeRoom(connection), let disk = FileSystem(of: place.turnPath),
+            room.pages * room.pageBytes - FileSystem.bytes(of: place.path) <= disk.free
+        else { return }
+        cut(connection)
     }
 
     /// Cuts the file and empties the write-ahead log. If a reader is in the way, a later checkpoint cuts the file.

@@ -23,7 +23,7 @@ enum SQLiteOpening {
                 """)
             if try connection.int64("PRAGMA page_count") == 0 { try connection.execute(newFile) }
             let pageBytes = max(1, try connection.int64("PRAGMA page_size") ?? 0)
-            try connection.execute("PRAGMA wal_autocheckpoint = \(SQLiteLimits.walBytesBeforeCheckpoint / pageBytes)")
+            try connection.execute("PRAGMA wal_autocheckpoint = \(max(1, DiskReserve.walBytes(at: place) / pageBytes))")
             try startWriteAheadLog(connection, place)
             // NORMAL would lose the last transactions in a power cut.
             try connection.execute("PRAGMA synchronous = FULL")

@@ -62,6 +62,7 @@ final class WriteSession {
             } catch let error as StoreError where error.cause == .diskFull {
                 guard purpose == .upkeep else { throw error }
                 return try reserve.lend {
+                    defer { FreeRoom.cutIfItFits(connection, at: place) }
                     // A first failure checkpoints with the reserve's room.
                     do { return try attempt(connection, isKept: true, body) } catch {
                         return try attempt(connection, isKept: true, body)

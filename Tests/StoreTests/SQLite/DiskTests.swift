@@ -36,6 +36,27 @@ struct DiskTests {
         await store.close()
     }
 
+    /// Together the deletions write several times the reserve, which has 1 MiB.
+    @Test(.enabled(if: SQLiteSmallDisk.canMount, "needs root, to mount a small file system"), arguments: [1, 300])
+    func theReserveOutlastsManySmallWrites(commitsCount: Int) async throws {
+        let disk = try SQLiteSmallDisk(kibibytes: 16_384)
+        let store = SQLiteStore(path: disk.path + "/starling.db", logger: DatabaseFolder.silent, keepsReserve: true)
+        _ = try await store.prepare()
+        var row = try await SQLiteWork.register(store)
+        for _ in 0..<commitsCount { row = try await store.commit(SQLiteWork.transaction(at: row.position, count: 400)) }
+        let other = creat(disk.path + "/other", 0o600)
+        defer { close(other) }
+        let page = [UInt8](repeating: 1, count: 4_096)
+        while write(other, page, page.count) > 0 {}
+        for number in 0..<1_000 {
+            _ = try await store.delete(DeviceID(unchecked: "gone-\(number)"), isKnown: true, leaving: [])
+        }
+        var reserve = stat()
+        #expect(stat(disk.path + "/starling.reserve", &reserve) == 0 && reserve.st_size > 512 << 10)
+        #expect(try await SQLiteWork.storedCount(store) == Int(row.stored))
+        await store.close()
+    }
+
     @Test(.enabled(if: SQLiteSmallDisk.canMount, "needs root, to mount a small file system"))
     func aReadOnlyFolderIsUnusable() async throws {
         let disk = try SQLiteSmallDisk(kibibytes: 1_024)
