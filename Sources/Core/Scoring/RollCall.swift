@@ -190,9 +190,11 @@ package struct RollCall: Sendable {
         let found = FoundReadings(name: name, points: points, received: min(stray.firstSeen, wall)...wall)
         let ended = found.judge(in: &slot, &open, &models, now, at: wall)
         // What is older than the device's first receipt was imported, and only its timestamps tell its rhythm.
+        // A clock that is behind has dated that receipt too early, and the newest reading stands in for it.
+        let ahead = points.last.flatMap { $0.time.microseconds(since: wall) > ReadingAge.aheadMin ? $0.time : nil }
         var imported = Rhythm()
         for (one, next) in zip(points, points.dropFirst())
-        where stray.firstSeen.microseconds(since: next.time) > ReadingBatch.historyAge {
+        where (ahead ?? stray.firstSeen).microseconds(since: next.time) > ReadingBatch.historyAge {
             imported.take(next.time.microseconds(since: one.time), from: one.time)
         }
         if open.series[name]?.verdict.isLate == false { open.series[name]?.rhythm.learn(from: imported) }

@@ -22,6 +22,11 @@ import Testing
     /// A clock of 1970 dates the later breach, so it seems to have begun before the one beyond the other bound.
     @Test func aBreachFromBeforeTheStepIsNoPartOfTheOppositeOne() { expectNoFinding(in: OracleWorld(seed: 2_324_881)) }
 
+    /// The owner dies after an import, and the store takes the readings under a clock that is a day behind.
+    @Test(arguments: [true, false]) func anImportThatSeemsToLieAheadGivesItsRhythm(savesSeldom: Bool) {
+        expectNoFinding(in: OracleWorld(seed: 2_366_079, savesSeldom: savesSeldom))
+    }
+
     @Test func aReadingBeforeAHandOverEndsTheStoredSilence() {
         expectNoFinding(in: OracleWorld(seed: 2_270_754, hasReader: true, savesSeldom: true))
     }
