@@ -21,9 +21,10 @@ import Testing
         #expect(world.findings + world.falseEnds == [])
     }
 
-    /// A sender begins in a store outage, in the midst of a learned alarm that goes on to break a limit.
-    @Test func anAlarmBeginsWithTheVerdictsThatItsSenderMissed() {
-        let world = PlantWorld(seed: 2_312_374)
+    /// A sender begins in a store outage, in the midst of a learned alarm that goes on to break a limit, or
+    /// that does so when it returns.
+    @Test(arguments: [2_312_374, 2_364_965]) func anAlarmBeginsWithTheVerdictsThatItsSenderMissed(seed: UInt64) {
+        let world = PlantWorld(seed: seed)
         #expect(world.findings + world.falseEnds == [])
     }
 

@@ -43,9 +43,10 @@ struct StoreIntake {
             }
             let isCut = episode.kind == .anomaly && episode.start < cut
             hear(episode, isCut ? .storeCut : .store, &book, &step)
-            // A sender that began in a store outage has heard only the later readings of a learned alarm.
+            // A sender that began in a store outage has heard only the later readings of a learned alarm. That may
+            // since have returned and broken a limit.
             if !episode.isWatchedFault, episode.ending == nil,
-                !line.contains(where: { $0.episode.isWatchedFault && $0.isSame(episode) })
+                !line.contains(where: { $0.episode.isWatchedFault && $0.isSame(episode) && !$0.isPast(episode) })
             {
                 FaultRecords.extendAlarm(backTo: episode, &book, &step)
             }
