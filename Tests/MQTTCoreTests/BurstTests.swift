@@ -18,7 +18,7 @@ struct BurstTests {
     mutating func aBacklogWithoutCopiesIsWhole(backlog: [String]) {
         bench.take(backlog)
         #expect(bench.payloads == backlog)
-        #expect(bench.session.repeatedCount == 0 && bench.presumedCopies["a/b", default: 0] == 0)
+        #expect(bench.session.repeatedCount == 0 && bench.presumedCopies.filter { $0.value != 0 } == [:])
     }
 
     @Test mutating func aBacklogOfEqualValuesCountsOnceIfTheBrokerHasAlwaysSentCopies() {

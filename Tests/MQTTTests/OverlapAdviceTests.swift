@@ -6,7 +6,7 @@ struct OverlapAdviceTests {
     private var interpreter: Interpreter
     private var presumed = PresumedCopies()
 
-    init() throws { interpreter = try Interpreter() }
+    init() throws { interpreter = Interpreter(rules: try TopicRules(["presets", "{device}/{type}"])) }
 
     private mutating func advice(after copies: [String: Int]) -> String? {
         presumed.add(copies, where: interpreter.mayGiveReadings)
