@@ -36,11 +36,8 @@ struct ParcelFile {
     /// Writes the whole copy if `news` is nil, and after a failure.
     mutating func save(news: [UInt8]?, whole: () -> [UInt8]) throws {
         let left = exchange(&room, with: 0)
-        if let bytes = news.map(Self.framed), bytes.count <= left, let file = FileHandle(forWritingAtPath: path) {
-            defer { try? file.close() }
-            try file.seekToEnd()
-            try file.write(contentsOf: bytes)
-            try file.synchronize()
+        if let bytes = news.map(Self.framed), bytes.count <= left, FileManager.default.fileExists(atPath: path) {
+            try bytes.withUnsafeBytes { try DurableFile.append($0, to: path) }
             return room = left - bytes.count
         }
         let bytes = Self.framed(whole())

@@ -24,12 +24,7 @@ package enum DurableFile {
             close(file)
             unlink(draft)
         }
-        var rest = bytes
-        while !rest.isEmpty {
-            let count = Glibc.write(file, rest.baseAddress, rest.count)
-            try check(count > 0 || errno == EINTR)
-            rest = UnsafeRawBufferPointer(rebasing: rest.dropFirst(max(0, count)))
-        }
+        try check(writeAll(bytes, to: file))
         if let group { try check(fchown(file, .max, group) == 0) }
         // Some file systems have no modes.
         if mode != 0o600 { try check(fchmod(file, mode) == 0) }
@@ -46,5 +41,29 @@ package enum DurableFile {
             Result { () throws(Failure) in try write(bytes, to: path, mode: mode, group: group, replaces: replaces) }
         }
         try written.get()
+    }
+
+    /// Adds to a file that exists. After a failure, as on a full disk, the file ends where it did before.
+    package static func append(_ bytes: UnsafeRawBufferPointer, to path: String) throws(Failure) {
+        let file = open(path, O_WRONLY | O_CLOEXEC)
+        guard file >= 0 else { throw Failure(code: errno, path: path) }
+        defer { close(file) }
+        let end = lseek(file, 0, SEEK_END)
+        guard end >= 0, writeAll(bytes, to: file), fsync(file) == 0 else {
+            let failure = Failure(code: errno, path: path)
+            if end >= 0 { _ = ftruncate(file, end) }
+            throw failure
+        }
+    }
+
+    /// - Returns: false with `errno` set, if a write fails.
+    private static func writeAll(_ bytes: UnsafeRawBufferPointer, to file: Int32) -> Bool {
+        var rest = bytes
+        while !rest.isEmpty {
+            let count = Glibc.write(file, rest.baseAddress, rest.count)
+            guard count > 0 || errno == EINTR else { return false }
+            rest = UnsafeRawBufferPointer(rebasing: rest.dropFirst(max(0, count)))
+        }
+        return true
     }
 }
