@@ -15,13 +15,16 @@ struct DiskReserve {
     /// - Parameter bytesMax: The reserve takes no more than this, and no more than a sixteenth of the disk.
     init(_ place: DatabaseLocation, bytesMax: Int64) {
         path = ReserveFile.path(ofStore: place.path)
-        bytes = min(bytesMax, (FileSystem(of: place.turnPath)?.size ?? 0) / SQLiteLimits.reserveShare)
+        bytes = min(bytesMax, Self.share(ofDiskAt: place) ?? 0)
     }
 
     /// The size of the write-ahead log that starts a checkpoint. It is at most half the reserve, so that the last one fits.
     static func walBytes(at place: DatabaseLocation) -> Int64 {
-        let reserve = (FileSystem(of: place.turnPath)?.size ?? .max) / SQLiteLimits.reserveShare
-        return min(SQLiteLimits.walBytesBeforeCheckpoint, reserve / 2)
+        min(SQLiteLimits.walBytesBeforeCheckpoint, (share(ofDiskAt: place) ?? .max) / 2)
+    }
+
+    private static func share(ofDiskAt place: DatabaseLocation) -> Int64? {
+        FileSystem(of: place.turnPath).map { $0.size / SQLiteLimits.reserveShare }
     }
 
     mutating func lend<T>(_ body: () throws -> T) rethrows -> T {
