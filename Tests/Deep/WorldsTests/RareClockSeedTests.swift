@@ -27,6 +27,11 @@ import Testing
         expectNoFinding(in: OracleWorld(seed: 2_366_079, savesSeldom: savesSeldom))
     }
 
+    /// The list joins three silences of a device, and a fast clock has dated the end of the first.
+    @Test func aSilenceWithinOneOfAFastClockIsTold() {
+        expectNoFinding(in: OracleWorld(seed: 2_365_263, savesSeldom: true))
+    }
+
     @Test func aReadingBeforeAHandOverEndsTheStoredSilence() {
         expectNoFinding(in: OracleWorld(seed: 2_270_754, hasReader: true, savesSeldom: true))
     }

@@ -29,8 +29,10 @@ struct OracleEndsJudge {
         told[alert.id] = alert.episode.end == nil ? told[alert.id, default: []] + [(age, alert.through)] : nil
     }
 
-    /// When a sender first told of the alarm's present occurrence.
-    func firstTold(_ alert: Alert) -> Int? { told[alert.id]?.first { $0.through == alert.through }?.at }
+    /// When a sender first told of the alarm's present occurrence, under the id of any of its rows.
+    func firstTold(_ alarm: Alarm) -> Int? {
+        ([alarm.id] + alarm.twins).compactMap { told[$0]?.first { $0.through == alarm.alert.through }?.at }.min()
+    }
 
     func lasts(_ alert: Alert, in world: OracleWorld) -> Bool {
         let episode = alert.episode

@@ -89,7 +89,7 @@ extension OracleWorld {
                 "a series reports, and its silence lasts", words(episode))
             var last = probe.samples.last { stamp(of: $0.at, probe) == alarm.alert.through }?.arrival ?? .max
             // The silence after a reading of a clock that went back is dated at the end of the silence before.
-            if alarm.alert.times > 1, let told = ends.firstTold(alarm.alert),
+            if alarm.alert.times > 1, let told = ends.firstTold(alarm),
                 let latest = probe.samples.last(where: { $0.arrival < told }),
                 stamp(of: latest.at, probe) < alarm.alert.through
             {
