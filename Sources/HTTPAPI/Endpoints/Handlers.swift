@@ -47,20 +47,11 @@ package struct Handlers: Sendable {
         return Answer(json: json, headers: [.cacheControl: "no-store"])
     }
 
-    // MARK: Mapping store errors to responses
-
     func problem(of error: StoreError) -> Problem {
-        switch error.code {
-        case .unknownSeries:
-            return .notFound("no reading of this device and type was ever stored: /devices lists the known ones")
-        case .unavailable, .refused, .conflict, .fenced:
-            return .retryLater(
-                .storeUnavailable, "the store does not answer: readings are still accepted; retry this request later",
-                seconds: HTTPLimits.retryAfterSeconds)
-        case .unusable:
+        if error.code == .unusable {
             logger.error("the store cannot be used until an operator fixes it", metadata: ["error": "\(error.message)"])
-            return Problem(kind: .internalError, detail: "the store cannot be used: the node's log says why")
         }
+        return Problem(ofStore: error)
     }
 
     /// What a place from a kept link is called today.

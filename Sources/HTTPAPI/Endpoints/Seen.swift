@@ -91,9 +91,11 @@ struct SeenRoutes {
             }
         } catch {
             guard wantsPage else { throw handlers.problem(of: error) }
-            return seenPage(
-                .serviceUnavailable, [], in: say,
-                say("The store does not answer, so nothing was done. Try again later."))
+            let words =
+                error == .onlyInMemory
+                ? say("Marked as seen, but no disk has room for that. The alarm may ring again after a restart.")
+                : say("The store does not answer, so nothing was done. Try again later.")
+            return seenPage(.serviceUnavailable, [], in: say, words)
         }
         let detail =
             say(

@@ -46,6 +46,43 @@ extension Serial {
         }
 
         @Test(.needs(.smallDisk))
+        func anActionThatNoDiskTakesSaysSoAndSpoilsNoEarlierOne() async throws {
+            let site = try await Site()
+            let disk = try SmallDisk(at: site.flock.folder.file("disk"), mebibytes: 32)
+            site.flock.configure(0) { $0.dataFolder = disk.path + "/data" }
+            try site.flock.startAll()
+            try site.ask("PUT", "/limits/cold", Self.cold)
+            site.temperature = 20
+            try site.wait(told: "fridge start")
+            func list() throws -> String { try site.node.get("/alarms?device_id=fridge").text }
+            let id = try #require(try list().firstMatch(of: /"id":"([^"]+)"/)).1
+            func act(_ kind: String, _ note: String) throws -> HTTPConnection.Answer {
+                try site.ask("POST", "/alarms/\(id)/\(kind)", #"{"note":"\#(note)"}"#)
+            }
+            let holder = try Database(site.flock.places[0].database)
+            try holder.execute("BEGIN IMMEDIATE")
+            #expect(try act("acknowledge", "kept").status == 200)
+
+            // The last page of the copy's file still has room for a short action.
+            try disk.fill()
+            let note = String(repeating: "x", count: 1_000)
+            var refusal: HTTPConnection.Answer?
+            for number in 0..<20 where refusal == nil {
+                let answer = try act(number.isMultiple(of: 2) ? "unacknowledge" : "acknowledge", note)
+                if answer.status != 200 { refusal = answer }
+            }
+            #expect(refusal?.status == 503 && refusal?.text.contains("a restart can undo it") == true)
+            #expect(site.node.log.contains("No space left on device") && !site.node.log.contains("NSCocoa"))
+
+            site.flock.kill(0)
+            try disk.free()
+            try holder.execute("ROLLBACK")
+            try site.flock.startAll()
+            try site.wait("the action in the store") { try site.node.get("/audit").text.contains("kept") }
+            #expect(!site.node.log.contains("cannot be read"))
+        }
+
+        @Test(.needs(.smallDisk))
         func anEmptyBackupIsWrittenAgainAndAMissingDiskIsTold() async throws {
             let folder = try TemporaryFolder()
             var disk: SmallDisk? = try SmallDisk(at: folder.file("usb"), mebibytes: 16)

@@ -38,19 +38,25 @@ final class AlarmCourier: Sendable {
     }
 
     /// Returns when this node's disk and those of its peers have the rows, or have had their time.
-    func spread(_ ids: Set<AlertID>) async {
-        async let saved: Void = save()
+    /// - Returns: false if this node's disk has refused them, and no peer says that its disk has them.
+    @discardableResult
+    func spread(_ ids: Set<AlertID>) async -> Bool {
+        async let isSaved = save()
+        var isGiven = false
         if let peers, case let owners = owners, !owners.isEmpty, !ids.isEmpty {
             let page = AlarmPage(bytes: home.copy.withLock { $0.parcel(of: ids) })
-            _ = await peers.ask(owners, within: Self.givePatience) { try await peers.overview(of: $0).alarms(page) }
+            let answers = await peers.ask(owners, within: Self.givePatience) {
+                try await peers.overview(of: $0).alarms(page)
+            }
+            isGiven = !answers.given.isEmpty
         }
-        await saved
+        return await isSaved || isGiven
     }
 
     func answer(_ page: AlarmPage) async throws -> AlarmPage {
         guard let start = page.position else {
             try take(page)
-            await save()
+            guard await save() else { throw StoreError.onlyInMemory }
             return AlarmPage()
         }
         let news = home.copy.withLock { $0.news(after: start, bytesMax: Self.pageBytes) }
@@ -94,5 +100,9 @@ final class AlarmCourier: Sendable {
         if isNews { arrivals.wrappingAdd(1, ordering: .relaxed) }
     }
 
-    private func save() async { try? await disk.wait(Self.givePatience) { [home] in await home.save() } }
+    /// - Returns: false if the disk refuses. A slow one may yet take the rows.
+    @discardableResult
+    private func save() async -> Bool {
+        (try? await disk.wait(Self.givePatience) { [home] in await home.save() }) ?? true
+    }
 }

@@ -137,11 +137,12 @@ final class AlarmDesk: Sendable {
     }
 
     /// Like `AlertStore.act`.
-    func act(_ given: AlarmAct, on id: AlertID) async throws(StoreError) -> AlarmAnswer {
+    /// - Parameter isKept: Becomes false if neither the store nor a node's disk has taken the action.
+    func act(_ given: AlarmAct, on id: AlertID, isKept: inout Bool) async throws(StoreError) -> AlarmAnswer {
         var act = given
         act.id = given.id ?? .random(in: .min ... .max)
         let ids = home.copy.withLock { $0.reach(of: act, on: id) }
-        var answer: AlarmAnswer
+        let answer: AlarmAnswer
         do {
             answer = try await writes.wait(patience) { [act, store, sync] in
                 try await sync.compare(ids)
@@ -150,8 +151,10 @@ final class AlarmDesk: Sendable {
                 return answer
             }
         } catch {
-            answer = home.copy.withLock { $0.act(act, on: id) }
+            let answer = home.copy.withLock { $0.act(act, on: id) }
             if answer == .unknown { throw error }
+            if await !courier.spread(ids) { isKept = false }
+            return answer
         }
         await courier.spread(ids)
         return answer

@@ -27,9 +27,11 @@ actor AlarmHome {
     }
 
     /// - Parameter anew: Writes the whole file, so that forgotten rows leave it.
-    func save(anew: Bool = false) {
+    /// - Returns: false if the disk refuses.
+    @discardableResult
+    func save(anew: Bool = false) -> Bool {
         let copy = copy.withLock { $0 }
-        guard anew || isFailing || saved != (copy.position, copy.isWhole) else { return }
+        guard anew || isFailing || saved != (copy.position, copy.isWhole) else { return true }
         do {
             let news = anew || isFailing ? nil : copy.news(after: saved.position).bytes
             try file?.save(news: news) { copy.news(after: 0).bytes }
@@ -37,5 +39,6 @@ actor AlarmHome {
         } catch {
             if !exchange(&isFailing, with: true) { LocalCopy.warn(ofUnsaved: "alarms", error, logger) }
         }
+        return !isFailing
     }
 }
