@@ -213,13 +213,7 @@ package final class AlertWorld: AlarmWorld {
     }
 
     private var stored: [AnomalyEpisode] {
-        truths.filter { $0.seen <= wall }.map { truth in
-            let one = truth.episode
-            return AnomalyEpisode(
-                id: one.id, kind: one.kind, series: one.series, start: one.start, peak: one.peak,
-                end: truth.endSeen <= wall ? one.end : nil, score: one.score, value: one.value, reason: one.reason,
-                model: one.model)
-        }
+        truths.filter { $0.seen <= wall }.map { $0.endSeen <= wall ? $0.episode : $0.episode.with(end: nil) }
     }
 
     var pending: [AlertDelivery.Key] {
