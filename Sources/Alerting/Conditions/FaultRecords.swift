@@ -131,15 +131,22 @@ enum FaultRecords {
             entry.episode = old.with(
                 start: min(old.start, fault.start), peakOf: fault.score > old.score ? fault : nil, end: nil)
             if !isDated { entry.episode.limitSince = known }
-            // A graver limit may have been broken twice while a milder one's breach went on.
-            if fault.model == entry.episode.model, entry.alert.news?.start ?? .distantPast <= fault.start,
-                !entry.hasReturnedLive || entry.before?.through != fault.start,
+            if fault.model == entry.episode.model, !isFormerBreach(fault, of: entry, before: known),
                 since < known || (since > known && entry.alert.corrections > 0)
             {
                 entry.correct(limitSince: since)
             }
             if entry.episode != old { book.keep(entry, at: index, &step) }
         }
+    }
+
+    /// A graver limit may have been broken twice while a milder one's breach went on. The owner then confirms only the start
+    /// of the milder one. An alarm that has followed the readings in order has already met the record, and what came after it.
+    private static func isFormerBreach(_ fault: AnomalyEpisode, of entry: AlertEntry, before present: Instant) -> Bool {
+        if fault.start < entry.alert.news?.start ?? .distantPast { return true }
+        if entry.hasReturnedLive, entry.before?.through == fault.start { return true }
+        return (entry.hasReturnedLive || !entry.isFromStore) && fault.otherSince != nil
+            && entry.alert.through <= fault.start && fault.end ?? .distantFuture <= present
     }
 
     /// An alarm that ended while the clock was ahead only seems to cover the faults since.

@@ -26,6 +26,11 @@ import Testing
 
     private func expectNoFinding(in world: OracleWorld) { #expect(world.findings + world.falseEnds == []) }
 
+    /// A graver limit is broken twice while the `for` of a milder one keeps the alarm from ending.
+    @Test func anEarlierBreachDoesNotDateThePresentOne() {
+        expectNoFinding(in: OracleWorld(seed: 2_380_198, hasReader: true, savesSeldom: true))
+    }
+
     @Test(arguments: [920_110, 920_113, 920_298])
     func aRiseFromBeforeWorkIsTold(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed, hasVat: false)) }
 
