@@ -28,19 +28,25 @@ struct SeenRoutes {
         let shown = try? call.query().text("rev")
         let say = call.request.language
         return try await answer(to: call) { found throws(StoreError) in
-            var (refusal, untold) = (Answer?.none, Found())
+            var (refusal, untold, isKept) = (Answer?.none, Found(), true)
             for (link, alarm) in found {
                 if isOutdated(link, by: alarm), shown != rev(of: found) {
                     untold.append((link, alarm))
                     continue
                 }
-                guard let words = try await acknowledge(alarm, by: link, in: say) else { continue }
-                refusal = seenPage(.conflict, [alarm], in: say, words)
+                do throws(StoreError) {
+                    guard let words = try await acknowledge(alarm, by: link, in: say) else { continue }
+                    refusal = seenPage(.conflict, [alarm], in: say, words)
+                } catch {
+                    guard error == .onlyInMemory else { throw error }
+                    isKept = false
+                }
             }
             guard untold.isEmpty else {
                 let words = say("More has happened since this message. It is not yet marked as seen.")
                 return seenPage(.conflict, untold.map(\.alarm), in: say, words, offering: rev(of: untold))
             }
+            guard isKept || refusal != nil else { throw .onlyInMemory }
             return refusal ?? seenPage(.ok, found.map(\.alarm), in: say, say("Marked as seen."))
         }
     }
