@@ -61,6 +61,7 @@ extension Handlers {
         }
         switch answer {
         case .done(let alarm):
+            if alarm.isUnsaved { throw Problem.unsavedAction }
             var json = JSONWriter()
             json.write(await node.alarmList.detailed([alarm]).first ?? alarm, at: node.receiptTime(), names: node.names)
             return Answer(json: json, headers: [.cacheControl: "no-store"])

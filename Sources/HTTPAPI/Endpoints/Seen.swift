@@ -28,25 +28,20 @@ struct SeenRoutes {
         let shown = try? call.query().text("rev")
         let say = call.request.language
         return try await answer(to: call) { found throws(StoreError) in
-            var (refusal, untold, isKept) = (Answer?.none, Found(), true)
+            var (refusal, untold) = (Answer?.none, Found())
             for (link, alarm) in found {
                 if isOutdated(link, by: alarm), shown != rev(of: found) {
                     untold.append((link, alarm))
                     continue
                 }
-                do throws(StoreError) {
-                    guard let words = try await acknowledge(alarm, by: link, in: say) else { continue }
-                    refusal = seenPage(.conflict, [alarm], in: say, words)
-                } catch {
-                    guard error == .onlyInMemory else { throw error }
-                    isKept = false
-                }
+                guard let (status, words) = try await acknowledge(alarm, by: link, in: say) else { continue }
+                // An alarm that stays unseen matters more than one whose mark is unsaved.
+                if refusal == nil || status == .conflict { refusal = seenPage(status, [alarm], in: say, words) }
             }
             guard untold.isEmpty else {
                 let words = say("More has happened since this message. It is not yet marked as seen.")
                 return seenPage(.conflict, untold.map(\.alarm), in: say, words, offering: rev(of: untold))
             }
-            guard isKept || refusal != nil else { throw .onlyInMemory }
             return refusal ?? seenPage(.ok, found.map(\.alarm), in: say, say("Marked as seen."))
         }
     }
@@ -62,15 +57,20 @@ struct SeenRoutes {
         found.filter { isOutdated($0.link, by: $0.alarm) }.map { "\($0.alarm.rev)" }.joined(separator: "-")
     }
 
-    /// - Returns: Why the alarm stays unseen.
-    private func acknowledge(_ alarm: Alarm, by link: SeenLink, in say: Language) async throws(StoreError) -> String? {
+    /// - Returns: Why the alarm stays unseen, or may not stay seen.
+    private func acknowledge(_ alarm: Alarm, by link: SeenLink, in say: Language) async throws(StoreError)
+        -> (status: HTTPResponse.Status, words: String)?
+    {
         guard alarm.alert.priority <= link.priority || isSeen(alarm) else {
-            return say("The alarm has become more urgent. Use the link in its newest message.")
+            return (.conflict, say("The alarm has become more urgent. Use the link in its newest message."))
         }
-        if case .done = try await node.actions.act(.acknowledge, on: alarm.id, by: link.author, note: "", rev: nil) {
-            return nil
-        }
-        return say("The alarm has just changed. Try again.")
+        let answer = try await node.actions.act(.acknowledge, on: alarm.id, by: link.author, note: "", rev: nil)
+        guard case .done(let seen) = answer else { return (.conflict, say("The alarm has just changed. Try again.")) }
+        guard seen.isUnsaved else { return nil }
+        return (
+            .serviceUnavailable,
+            say("Marked as seen, but no disk has taken that. The alarm may ring again after a restart.")
+        )
     }
 
     private func answer(to call: Call, _ page: (Found) async throws(StoreError) -> Answer)
@@ -97,11 +97,9 @@ struct SeenRoutes {
             }
         } catch {
             guard wantsPage else { throw handlers.problem(of: error) }
-            let words =
-                error == .onlyInMemory
-                ? say("Marked as seen, but no disk has room for that. The alarm may ring again after a restart.")
-                : say("The store does not answer, so nothing was done. Try again later.")
-            return seenPage(.serviceUnavailable, [], in: say, words)
+            return seenPage(
+                .serviceUnavailable, [], in: say,
+                say("The store does not answer, so nothing was done. Try again later."))
         }
         let detail =
             say(

@@ -21,14 +21,13 @@ struct AlarmActions: ActionService {
         _ kind: AlarmAct.Kind, on alarm: AlertID, by name: String, note: String, rev: Int64?
     ) async throws(StoreError) -> AlarmAnswer {
         let parts = kind.includesParts ? try await parts(of: alarm) : []
-        var isKept = true
-        let answer = try await actAlone(kind, on: alarm, by: name, note: note, rev: rev, isKept: &isKept)
+        let answer = try await actAlone(kind, on: alarm, by: name, note: note, rev: rev)
         guard case .done(var leader) = answer else { return answer }
         for part in parts {
-            let own = try await actAlone(kind, on: part.id, by: name, note: note, rev: nil, isKept: &isKept)
+            let own = try await actAlone(kind, on: part.id, by: name, note: note, rev: nil)
             if case .done(let done) = own { leader.parts.append(done) } else { leader.parts.append(part) }
         }
-        guard isKept else { throw .onlyInMemory }
+        leader.isUnsaved = ([leader] + leader.parts).contains(where: \.isUnsaved)
         return .done(leader)
     }
 
@@ -41,7 +40,7 @@ struct AlarmActions: ActionService {
     }
 
     private func actAlone(
-        _ kind: AlarmAct.Kind, on alarm: AlertID, by name: String, note: String, rev: Int64?, isKept: inout Bool
+        _ kind: AlarmAct.Kind, on alarm: AlertID, by name: String, note: String, rev: Int64?
     ) async throws(StoreError) -> AlarmAnswer {
         var act = AlarmAct(kind, by: name, at: clock.instant, note: note, rev: rev)
         guard var known = try await desk.alarms(AlarmQuery(id: alarm, limit: 1)).first else { return .unknown }
@@ -63,12 +62,12 @@ struct AlarmActions: ActionService {
             // The list shows acts of one id once.
             (act.id, act.shown, known) = (.random(in: .min ... .max), shown.alert, shown)
         }
-        guard let lesson = kind.lesson else { return try await keep(act, on: known, isKept: &isKept) }
+        guard let lesson = kind.lesson else { return try await keep(act, on: known) }
         if let reason = known.refusal(of: lesson) { return .refused(reason) }
         guard desk.hasStore else { throw StoreError(.unavailable, "the store does not answer: try again later") }
         // Update the owner first, so that only actions that took effect are stored.
         switch try await teach(lesson, about: known.alert) {
-        case .done: return try await keep(act, on: known, isKept: &isKept)
+        case .done: return try await keep(act, on: known)
         case .nothing
         where lesson == .accept && known.alert.what == .together && known.alert.episode.finding.kind != .context:
             return .refused("this alarm concerns the whole device: relearn the device, or shelve the alarm")
@@ -79,11 +78,13 @@ struct AlarmActions: ActionService {
     }
 
     /// Late readings may yet part the rows of an alarm, so each gets the act.
-    private func keep(_ act: AlarmAct, on alarm: Alarm, isKept: inout Bool) async throws(StoreError) -> AlarmAnswer {
-        for twin in alarm.twins { _ = try await desk.act(act, on: twin, isKept: &isKept) }
-        let answer = try await desk.act(act, on: alarm.id, isKept: &isKept)
+    private func keep(_ act: AlarmAct, on alarm: Alarm) async throws(StoreError) -> AlarmAnswer {
+        for twin in alarm.twins { _ = try await desk.act(act, on: twin) }
+        let answer = try await desk.act(act, on: alarm.id)
         guard case .done(let row) = answer, !alarm.twins.isEmpty else { return answer }
-        return .done(try await joined(row) ?? row)
+        var shown = try await joined(row) ?? row
+        shown.isUnsaved = row.isUnsaved
+        return .done(shown)
     }
 
     /// What the operator has seen, if the list joins several rows of one alarm, as those of two senders.

@@ -63,11 +63,6 @@ struct ReplyReader {
         guard let link = try await node.deliveries.link(token), let alarm = try await node.alarm(link.alarm),
             rounds.acknowledges(link, sentAt: time, alarm)
         else { return }
-        do {
-            _ = try await node.actions.act(.acknowledge, on: alarm.id, by: link.author, note: "", rev: nil)
-        } catch {
-            // A full disk must not keep the reply's other alarms ringing. The node saves the action once there is room.
-            guard error == .onlyInMemory else { throw error }
-        }
+        _ = try await node.actions.act(.acknowledge, on: alarm.id, by: link.author, note: "", rev: nil)
     }
 }

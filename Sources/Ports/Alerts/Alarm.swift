@@ -59,6 +59,8 @@ package struct Alarm: Hashable, Sendable {
     package var acknowledgement: Acknowledgement?
     /// Whether it is active and high, and rules or filters keep it from all receivers. It is set with `deliveries`.
     package var isUntaken = false
+    /// In the answer to an action: it holds, but neither the store nor a node's disk has taken it.
+    package var isUnsaved = false
     package var shelved: Remark?
     package var shelvedUntil: Instant?
     /// What operators have done, in its order. `history` is the list to show.

@@ -212,7 +212,4 @@ package struct StoreError: Error, Hashable, Sendable, CustomStringConvertible {
 extension StoreError {
     /// A deletion has not begun, because it would leave the series' owner with a reading that is gone.
     package static let ownerAway = StoreError(.unavailable, "the node that owns the device does not answer")
-    /// An action on an alarm has taken effect, but neither the store nor a node's disk has it.
-    package static let onlyInMemory = StoreError(
-        .unavailable, "no disk has taken this action, so a restart can undo it: make room on the disk, then repeat it")
 }

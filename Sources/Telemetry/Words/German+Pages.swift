@@ -9,8 +9,8 @@ extension Language {
         "More has happened since this message. It is not yet marked as seen.":
             "Seit dieser Meldung ist mehr geschehen. Es ist noch nicht als gesehen markiert.",
         "The alarm has just changed. Try again.": "Der Alarm hat sich gerade geändert. Versuchen Sie es noch einmal.",
-        "Marked as seen, but no disk has room for that. The alarm may ring again after a restart.":
-            "Als gesehen markiert, aber kein Datenträger hat dafür Platz. Nach einem Neustart kann der Alarm erneut läuten.",
+        "Marked as seen, but no disk has taken that. The alarm may ring again after a restart.":
+            "Als gesehen markiert, aber kein Datenträger hat das gespeichert. Nach einem Neustart kann der Alarm erneut läuten.",
         "The store does not answer, so nothing was done. Try again later.":
             "Die Datenbank antwortet nicht, daher ist nichts geschehen. Versuchen Sie es später noch einmal.",
         "This link is incomplete, or its alarm or its receiver no longer exists. Look at the dashboard instead.":

@@ -45,17 +45,20 @@ extension Serial {
             #expect(site.told.filter { !$0.hasPrefix("fridge") } == ["disk end", "disk start"])
         }
 
-        @Test(.needs(.smallDisk))
-        func anActionThatNoDiskTakesSaysSoAndSpoilsNoEarlierOne() async throws {
-            let site = try await Site()
-            let disk = try SmallDisk(at: site.flock.folder.file("disk"), mebibytes: 32)
-            site.flock.configure(0) { $0.dataFolder = disk.path + "/data" }
+        @Test(.needs(.smallDisk), arguments: [1, 2])
+        func anActionThatNoDiskTakesSaysSoAndSpoilsNoEarlierOne(nodes: Int) async throws {
+            let site = try await Site(nodes: nodes, ["--public-url", "http://plant.example"])
+            let disks = try (0..<nodes).map { try SmallDisk(at: site.flock.folder.file("disk\($0)"), mebibytes: 32) }
+            for index in 0..<nodes { site.flock.configure(index) { $0.dataFolder = disks[index].path + "/data" } }
             try site.flock.startAll()
             try site.ask("PUT", "/limits/cold", Self.cold)
             site.temperature = 20
             try site.wait(told: "fridge start")
-            func list() throws -> String { try site.node.get("/alarms?device_id=fridge").text }
-            let id = try #require(try list().firstMatch(of: /"id":"([^"]+)"/)).1
+            let message = try #require(
+                site.phone.requests.map(\.object).first { $0["device_id"] as? String == "fridge" })
+            let id = try #require(message["id"] as? String)
+            let links = message.values.compactMap { ($0 as? String)?.firstMatch(of: /\/seen\/.+/)?.0 }
+            let link = try #require(links.first)
             func act(_ kind: String, _ note: String) throws -> HTTPConnection.Answer {
                 try site.ask("POST", "/alarms/\(id)/\(kind)", #"{"note":"\#(note)"}"#)
             }
@@ -63,23 +66,29 @@ extension Serial {
             try holder.execute("BEGIN IMMEDIATE")
             #expect(try act("acknowledge", "kept").status == 200)
 
-            // The last page of the copy's file still has room for a short action.
-            try disk.fill()
-            let note = String(repeating: "x", count: 1_000)
-            var refusal: HTTPConnection.Answer?
-            for number in 0..<20 where refusal == nil {
-                let answer = try act(number.isMultiple(of: 2) ? "unacknowledge" : "acknowledge", note)
-                if answer.status != 200 { refusal = answer }
+            for disk in disks {
+                // The last page of the copy's file still has room for a short action.
+                try disk.fill()
+                let note = String(repeating: "x", count: 1_000)
+                let answers = try (0..<9).map { try act($0.isMultiple(of: 2) ? "unacknowledge" : "acknowledge", note) }
+                guard disk === disks.last else {
+                    #expect(answers.allSatisfy { $0.status == 200 }, "the peer's disk has them")
+                    #expect(try act("acknowledge", "").status == 200)
+                    continue
+                }
+                #expect(answers.last?.status == 503 && answers.last?.text.contains("a restart can undo it") == true)
             }
-            #expect(refusal?.status == 503 && refusal?.text.contains("a restart can undo it") == true)
             #expect(site.node.log.contains("No space left on device") && !site.node.log.contains("NSCocoa"))
+            let page = try site.ask("POST", String(link))
+            #expect(page.status == 503 && page.text.contains("Marked as seen, but no disk has taken that"))
+            #expect(try site.node.get("/alarms?device_id=fridge").text.contains(#""state":"acknowledged""#))
 
-            site.flock.kill(0)
-            try disk.free()
+            for index in 0..<nodes { site.flock.kill(index) }
+            for disk in disks { try disk.free() }
             try holder.execute("ROLLBACK")
             try site.flock.startAll()
             try site.wait("the action in the store") { try site.node.get("/audit").text.contains("kept") }
-            #expect(!site.node.log.contains("cannot be read"))
+            #expect(!site.flock.running.contains { $0.log.contains("cannot be read") })
         }
 
         @Test(.needs(.smallDisk))

@@ -23,7 +23,7 @@ export const requests = {
   "the store does not answer: readings are still accepted; retry this request later": "die Datenbank antwortet nicht; Messwerte werden weiter angenommen. Versuchen Sie es später erneut",
   "the store does not answer: try again later": "die Datenbank antwortet nicht; versuchen Sie es später erneut",
   "the store cannot be used: the node's log says why": "die Datenbank ist nicht benutzbar; der Grund steht im Log des Knotens",
-  "no disk has taken this action, so a restart can undo it: make room on the disk, then repeat it": "kein Datenträger hat diese Aktion gespeichert, ein Neustart kann sie also aufheben; schaffen Sie Platz und wiederholen Sie sie",
+  "no disk has taken this action, so a restart can undo it: make room on the disk or repair it, then repeat the action": "kein Datenträger hat diese Aktion gespeichert, ein Neustart kann sie also aufheben; schaffen Sie Platz oder reparieren Sie den Datenträger, und wiederholen Sie die Aktion",
   "the node that owns the device does not answer": "der Knoten, der für das Gerät zuständig ist, antwortet nicht",
   "this node has not yet read the names from the store: retry this request later": "dieser Knoten hat die Namen noch nicht aus der Datenbank gelesen; versuchen Sie es später erneut",
   "some nodes did not list their devices: retry this request later": "einige Knoten haben ihre Geräte nicht genannt; versuchen Sie es später erneut",

@@ -56,7 +56,7 @@ final class AlarmCourier: Sendable {
     func answer(_ page: AlarmPage) async throws -> AlarmPage {
         guard let start = page.position else {
             try take(page)
-            guard await save() else { throw StoreError.onlyInMemory }
+            guard await save() else { throw StoreError(.unavailable, "the disk refuses the copy of the alarms") }
             return AlarmPage()
         }
         let news = home.copy.withLock { $0.news(after: start, bytesMax: Self.pageBytes) }

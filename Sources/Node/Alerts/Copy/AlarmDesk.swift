@@ -137,8 +137,7 @@ final class AlarmDesk: Sendable {
     }
 
     /// Like `AlertStore.act`.
-    /// - Parameter isKept: Becomes false if neither the store nor a node's disk has taken the action.
-    func act(_ given: AlarmAct, on id: AlertID, isKept: inout Bool) async throws(StoreError) -> AlarmAnswer {
+    func act(_ given: AlarmAct, on id: AlertID) async throws(StoreError) -> AlarmAnswer {
         var act = given
         act.id = given.id ?? .random(in: .min ... .max)
         let ids = home.copy.withLock { $0.reach(of: act, on: id) }
@@ -153,8 +152,9 @@ final class AlarmDesk: Sendable {
         } catch {
             let answer = home.copy.withLock { $0.act(act, on: id) }
             if answer == .unknown { throw error }
-            if await !courier.spread(ids) { isKept = false }
-            return answer
+            guard await !courier.spread(ids), case .done(var alarm) = answer else { return answer }
+            alarm.isUnsaved = true
+            return .done(alarm)
         }
         await courier.spread(ids)
         return answer
