@@ -36,11 +36,16 @@ struct RetentionTests {
         return (server, database, store)
     }
 
-    /// Stores three days of readings, one per minute, and requests a chart so that all are outlined.
-    private func outlined(_ store: PostgresStore) async throws {
+    /// Stores three days of readings, one per minute, and requests charts until all are outlined. A chart saves no outlines
+    /// while the store's background work has their lock.
+    private func outlined(_ store: PostgresStore, _ server: PostgresServer, _ database: String) async throws {
         let values = (0..<4_320).map { Reading(series: Self.series, time: Self.time($0), value: Double($0 % 97)) }
         try await append(values, to: store)
-        #expect(try await chart(store).count > 800)
+        let deadline = Deadline(in: .seconds(60))
+        repeat {
+            try #require(!deadline.isPast, "not all outlines are saved")
+            #expect(try await chart(store).count > 800)
+        } while try server.run("SELECT count(*) FROM outlines", in: database) != "432"
     }
 
     private func chart(_ store: PostgresStore) async throws -> [HistoryPoint] {
@@ -66,7 +71,7 @@ struct RetentionTests {
 
     @Test(arguments: Mode.here) func outlinesOfWhatIsDroppedGoWithIt(_ mode: Mode) async throws {
         let (server, database, store) = try await prepared(mode)
-        try await outlined(store)
+        try await outlined(store, server, database)
         let token = try await store.elect("n0")
         func outlines(_ condition: String) throws -> String {
             try server.run("SELECT count(*) FROM outlines WHERE \(condition)", in: database)
@@ -95,7 +100,7 @@ struct RetentionTests {
     /// The last statement of a drop fails, so the whole drop is rolled back.
     @Test(arguments: Mode.here) func whatIsRolledBackIsAllThere(_ mode: Mode) async throws {
         let (server, database, store) = try await prepared(mode)
-        try await outlined(store)
+        try await outlined(store, server, database)
         let token = try await store.elect("n0")
         try server.run("ALTER TABLE audit ADD CONSTRAINT none CHECK (decision <> 'drop')", in: database)
         func view() async throws -> [String] {
@@ -118,7 +123,7 @@ struct RetentionTests {
 
     @Test(.enabled(if: Server.hasTimescale, .noTimescale)) func compressedChunksAreDroppedToo() async throws {
         let (server, database, store) = try await prepared(.community)
-        try await outlined(store)
+        try await outlined(store, server, database)
         try server.compress(in: database)
         let token = try await store.elect("n0")
         #expect(try await dropAll(before: Self.time(2_880), store, token) == 2)
@@ -173,7 +178,7 @@ struct RetentionTests {
     /// No deadlock occurs while nodes store old readings, draw charts, flush and delete alongside a busy pruner.
     @Test(arguments: Mode.here) func nothingDeadlocks(_ mode: Mode) async throws {
         let (server, database, first) = try await prepared(mode)
-        try await outlined(first)
+        try await outlined(first, server, database)
         if mode == .community {
             // Disable the server's compression jobs, which occasionally deadlock with writers of old readings.
             let jobs = "FROM timescaledb_information.jobs WHERE hypertable_name IS NOT NULL"
